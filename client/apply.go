@@ -11,7 +11,6 @@ import (
 	"github.com/ringctl/ringctl/client/internal/source"
 	"github.com/ringctl/ringctl/client/internal/transport"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/gossip"
 	"github.com/ringctl/ringctl/internal/backoff"
 	"github.com/ringctl/ringctl/internal/clock"
 )
@@ -42,6 +41,10 @@ func (c *Client) Apply(ctx context.Context, p *Plan, o ApplyOptions) (*Result, e
 	if err := p.Allowed(o.Force); err != nil {
 		return nil, err
 	}
+	if p.after != nil {
+		return nil, model.Fail(model.CodeUsage, string(p.Action), "plan it again without After",
+			"the plan is only for a dry run, because its checks assume other changes")
+	}
 	if p.job != nil {
 		return c.applyJob(ctx, p, o)
 	}
@@ -56,13 +59,7 @@ func (c *Client) Apply(ctx context.Context, p *Plan, o ApplyOptions) (*Result, e
 	}
 	res := &Result{Plan: p, Total: len(p.targets)}
 	start := time.Now()
-	var changes []gossip.Pair
-	for _, s := range p.Steps {
-		if !s.Skip {
-			changes = append(changes, s.pair)
-		}
-	}
-	sent, err := source.Deliver(ctx, c.source, p.targets, changes...)
+	sent, err := source.Deliver(ctx, c.source, p.targets, p.changes()...)
 	res.Sent = sent
 	if len(sent) == 0 {
 		return nil, model.Fail(model.CodeNoView, string(p.Action)+" "+p.Ring, "", "no node accepted the change: %w", err)

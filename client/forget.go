@@ -27,6 +27,9 @@ type ForgetRequest struct {
 	Everywhere bool
 	// IgnoreMissing leaves out the IDs that are in no view, and accepts a selection of nothing.
 	IgnoreMissing bool
+	// After is for the dry run of several changes. The checks assume that this plan has been applied, together with the
+	// plans that it assumes itself. [Client.Apply] refuses the resulting plan.
+	After *Plan
 }
 
 const defaultMaxChanges = 10
@@ -39,7 +42,7 @@ func (c *Client) PlanForget(ctx context.Context, req ForgetRequest) (*Plan, erro
 	if req.Everywhere && req.Ring != "" {
 		return nil, model.Fail(model.CodeUsage, "forget", "", "a request for all rings cannot name the ring %s", req.Ring)
 	}
-	r, err := c.readForPlan(ctx)
+	r, err := c.readAfter(ctx, req.After)
 	if err != nil {
 		return nil, err
 	}

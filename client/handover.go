@@ -25,7 +25,7 @@ import (
 // and are never forced.
 func (c *Client) DrainHandover(ctx context.Context, views []*model.Snapshot, h *model.Handover,
 	all []model.Handover) error {
-	r := &planViews{c.cluster.ViewsOf(views)}
+	r := &planViews{Views: c.cluster.ViewsOf(views)}
 	*h = stop.AfterDrain(*h, false)
 	h.Waits, h.Until = stop.Follows(*h, all), time.Time{}
 	if h.Waits != "" {
@@ -204,7 +204,7 @@ func ExitStage(h *model.Handover) model.HandoverStage { return stop.ExitStage(*h
 // UndoHandover gives its work back to an instance that stays after all, and reports whether it has all of it. If that
 // needs a restart, it sets the stage [model.HandoverExiting].
 func (c *Client) UndoHandover(ctx context.Context, views []*model.Snapshot, h *model.Handover) (done bool, err error) {
-	r := &planViews{c.cluster.ViewsOf(views)}
+	r := &planViews{Views: c.cluster.ViewsOf(views)}
 	if h.Stage == model.HandoverPrepared || h.Stage == model.HandoverUndoing {
 		// A refusal must not keep the instance from its work. If it stays prepared, it only uploads at its next stop.
 		if err := jobs.CancelExit(ctx, c.net, r.Views, h); err != nil && model.CodeOf(err) != model.CodeRefused {
@@ -230,7 +230,7 @@ func (c *Client) undoOnce(ctx context.Context, run *jobs.Run, r *planViews, h *m
 // CleanHandover removes from the rings what an instance has left behind after its final stop, and reports whether
 // nothing was left: its entries, and its partition if it was the last owner.
 func (c *Client) CleanHandover(ctx context.Context, views []*model.Snapshot, h *model.Handover) (done bool, err error) {
-	r := &planViews{c.cluster.ViewsOf(views)}
+	r := &planViews{Views: c.cluster.ViewsOf(views)}
 	for _, v := range views {
 		for n := range v.Rings {
 			if _, found := v.Rings[n].Instance(h.ID); found {

@@ -169,7 +169,7 @@ func (d *instanceDrain) pollUndo(ctx context.Context, run *jobs.Run, r *cluster.
 			return nil, err
 		}
 	}
-	done, err := d.client.undoOnce(ctx, run, &planViews{r}, &h)
+	done, err := d.client.undoOnce(ctx, run, &planViews{Views: r}, &h)
 	s := &jobs.Status{ID: h.ID, Done: done, Next: "the change is spreading"}
 	switch {
 	case h.Stage == model.HandoverExiting:

@@ -64,7 +64,7 @@ func (c *Client) applyJob(ctx context.Context, p *Plan, o ApplyOptions) (*Result
 	}
 	run := jobs.Run{Job: &p.job.Job, Cluster: c.cluster, Leases: c.leases, Every: o.Every}
 	run.Check = func(views *cluster.Views, others []model.Lease) error {
-		again := Plan{Action: p.Action, Ring: p.Ring, Checks: p.job.checks(&planViews{views}, others)}
+		again := Plan{Action: p.Action, Ring: p.Ring, Checks: p.job.checks(&planViews{Views: views}, others)}
 		return again.Allowed(o.Force)
 	}
 	run.Made = func(last *jobs.Status, change jobs.Change) {

@@ -25,6 +25,8 @@ type PartitionRequest struct {
 	Action Action
 	// AndLock also locks the partition, in the same message.
 	AndLock bool
+	// After is for the dry run of several changes, see [ForgetRequest.After].
+	After *Plan
 
 	drained *DrainStatus // of the drain that has found the removal safe
 }
@@ -35,7 +37,7 @@ var inverses = map[Action]Action{Activate: Deactivate, Deactivate: Activate, Loc
 // PlanPartition reads the partition ring from several nodes and prepares one change. An impossible change is an error with
 // [model.CodeRefused].
 func (c *Client) PlanPartition(ctx context.Context, req PartitionRequest) (*Plan, error) {
-	r, err := c.readForPlan(ctx)
+	r, err := c.readAfter(ctx, req.After)
 	if err != nil {
 		return nil, err
 	}

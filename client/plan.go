@@ -97,6 +97,18 @@ type Plan struct {
 	drain *DrainRequest
 	// job runs the plan of a job.
 	job *plannedJob
+	// after is the plan that the checks assume to be applied, see [ForgetRequest.After].
+	after *Plan
+}
+
+// changes returns the messages that carry out the steps.
+func (p *Plan) changes() (out []gossip.Pair) {
+	for _, s := range p.Steps {
+		if !s.Skip {
+			out = append(out, s.pair)
+		}
+	}
+	return out
 }
 
 // Step is one entry to write.

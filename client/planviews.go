@@ -10,17 +10,20 @@ import (
 )
 
 // planViews are the views that a plan is based on. Its methods are the checks and the steps of plans.
-type planViews struct{ *cluster.Views }
+type planViews struct {
+	*cluster.Views
+	after *Plan // the plan that the views show as applied, although it is not; usually nil
+}
 
 func (c *Client) readForPlan(ctx context.Context) (*planViews, error) {
 	views, err := c.cluster.ForChange(ctx)
-	return &planViews{views}, err
+	return &planViews{Views: views}, err
 }
 
 // newPlan returns a plan for a ring, with the checks that every change needs.
 func (r *planViews) newPlan(action Action, key, name string, danger Danger) *Plan {
 	return &Plan{Action: action, Key: key, Ring: name, Danger: danger, Checks: r.commonChecks(),
-		Views: r.Names(), Unread: r.Failed.Names(), ClusterNow: r.Now, targets: r.Targets}
+		Views: r.Names(), Unread: r.Failed.Names(), ClusterNow: r.Now, targets: r.Targets, after: r.after}
 }
 
 // aliveNodes returns the largest number of running nodes in any view, without guests.

@@ -111,19 +111,21 @@ func (f *planFile) save(path string) error {
 	return nil
 }
 
-// plan checks one change against the cluster.
-func (s *plannedChange) plan(ctx context.Context, cl *client.Client) (*client.Plan, error) {
+// plan checks one change against the cluster. The checks assume that the plan after, if any, has been applied.
+func (s *plannedChange) plan(ctx context.Context, cl *client.Client, after *client.Plan) (*client.Plan, error) {
 	switch s.Action {
 	case client.Forget:
-		return cl.PlanForget(ctx, client.ForgetRequest{Ring: s.Ring, IDs: []string{s.ID}})
+		return cl.PlanForget(ctx, client.ForgetRequest{Ring: s.Ring, IDs: []string{s.ID}, After: after})
 	case client.RemoveOwner:
-		return cl.PlanPartition(ctx, client.PartitionRequest{Ring: s.Ring, Owner: s.ID, Action: s.Action})
+		return cl.PlanPartition(ctx, client.PartitionRequest{Ring: s.Ring, Owner: s.ID, Action: s.Action, After: after})
 	case client.Activate, client.Deactivate, client.Lock, client.Unlock, client.RemovePartition:
 		id, err := parsePartition(s.ID)
 		if err != nil {
 			return nil, err
 		}
-		return cl.PlanPartition(ctx, client.PartitionRequest{Ring: s.Ring, Partition: id, Action: s.Action, AndLock: s.Lock})
+		return cl.PlanPartition(ctx, client.PartitionRequest{
+			Ring: s.Ring, Partition: id, Action: s.Action, AndLock: s.Lock, After: after,
+		})
 	case client.Drain, client.DrainInstance, client.UndoDrain, client.Rebalance: // take long, so they cannot be planned ahead
 	}
 	return nil, usageError("unknown action %q: use %s", s.Action, strings.Join(plannableActions(), ", "))
@@ -216,7 +218,7 @@ func (o *planCreateOptions) run(ctx context.Context, action string, words []stri
 	}
 	for _, id := range ids {
 		s := plannedChange{Action: client.Action(action), Ring: ring, ID: id, Lock: o.lock}
-		p, err := s.plan(ctx, cl)
+		p, err := s.plan(ctx, cl, nil)
 		if err != nil {
 			return err
 		}
@@ -250,6 +252,8 @@ const confirmPlanUsage = "confirm the plan by the `number` of its changes"
 type planApplyOptions struct {
 	changeOptions
 	undo bool
+	// rehearsed is the last change that a dry run has checked. The next change is checked as if it had been made.
+	rehearsed *client.Plan
 }
 
 func newPlanApplyCommand(f *factory) *cobra.Command {
@@ -313,9 +317,12 @@ func (o *planApplyOptions) run(ctx context.Context, path string) error {
 
 // applyChange checks and applies one planned change, and returns the changes that revert it.
 func (o *planApplyOptions) applyChange(ctx context.Context, cl *client.Client, s *plannedChange) ([]plannedChange, error) {
-	p, err := s.plan(ctx, cl)
+	p, err := s.plan(ctx, cl, o.rehearsed)
 	if err != nil {
 		return nil, err
+	}
+	if o.dryRun {
+		o.rehearsed = p
 	}
 	o.showPlan(p)
 	step := &p.Steps[0]
