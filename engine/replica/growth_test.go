@@ -62,6 +62,7 @@ type fleetMember struct {
 	process     atomic.Pointer[replica.Reconciler]
 	store       *simStore
 	stop        context.CancelFunc
+	released    bool // its next process is an earlier release, which knows no surveys
 	dead        atomic.Bool
 	delay, skew atomic.Int64 // of its responses, and of its clock
 }
@@ -100,10 +101,14 @@ func (f *fleet) publish() {
 
 func (f *fleet) start(id string) {
 	m := f.members[id]
+	var peers replica.Peers = f
+	if m.released {
+		peers = struct{ replica.Peers }{f}
+	}
 	r := replica.NewReconciler(replica.Config{
 		ID: id, BlocksAfter: time.Hour, Placement: replica.NewPlacement(f.ring.Load, nil),
 		Now: func() time.Time { return time.Now().Add(time.Duration(m.skew.Load())) },
-	}, m.store, f)
+	}, m.store, peers)
 	ctx, stop := context.WithCancel(f.t.Context())
 	m.stop = stop
 	m.process.Store(r)
