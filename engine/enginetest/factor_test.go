@@ -8,7 +8,7 @@ import (
 	"github.com/ringctl/ringctl/internal/testsize"
 )
 
-// TestChangingTheReplicationFactor goes from factor 3 to 1 and back under load, as docs/recipes/ringctl.md says. The
+// TestChangingTheReplicationFactor goes from factor 3 to 1 and back under load, as the manual says. The
 // process with the distributor and the querier gets each factor after the ingesters, or before them.
 func TestChangingTheReplicationFactor(t *testing.T) {
 	testsize.OnlyLong(t)

@@ -35,7 +35,7 @@ func newMetrics(s *Store, reg prometheus.Registerer) (*storeMetrics, error) {
 		replayLost: counter("replay_damage_total", "Damaged parts of the WAL that were skipped during a replay."),
 		lostBytes:  counter("lost_bytes_total", "Stored bytes of acknowledged spans that were damaged at the start."),
 		failed: metric.NewCounterVec(prometheus.CounterOpts{Namespace: "tempod", Subsystem: "recent", Name: "failures_total",
-			Help: "Failed attempts to cut, write or upload a block. They are retried."}, []string{"step"}),
+			Help: "Failed attempts to cut, write or upload a block, or to clean up. They are retried."}, []string{"step"}),
 	}
 	held := prometheus.NewGaugeFunc(prometheus.GaugeOpts{Namespace: "tempod", Subsystem: "recent", Name: "unsealed_bytes",
 		Help: "OTLP bytes of spans that are not yet in a block."}, func() float64 { return float64(s.bytes.Load()) })

@@ -219,7 +219,8 @@ func repairs() map[string][]repair {
 				"A full outage. No other repair lets you use the id again before the date in its heartbeat."},
 		},
 		"duplicate-tokens": {
-			{"Restart one of the two instances with an empty tokens file, so that it generates new tokens.",
+			{"Restart one of the two instances with an empty tokens file, so that it generates new tokens. " +
+				"The instance must leave the ring during the restart, or it reuses the tokens of its ring entry.",
 				"", "Its keys move, and its replicas are missing during the restart (run ringctl can-stop first)."},
 		},
 		"partition-owner-orphan": {

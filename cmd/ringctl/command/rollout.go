@@ -50,6 +50,7 @@ batch, ringctl
 On Kubernetes, an instance that would return without its disk first uploads its recent data. The next batch waits until
 that upload is confirmed, and until queries find it. If an upload fails or cannot be confirmed, the rollout halts with
 exit code 5. Check the bucket, and repeat the command with --accept-unconfirmed and the name of that batch.
+A Tempo 2, Loki or Cortex ingester stays unready after such an upload, so the --run command must delete its pod.
 
 After Ctrl-C or a crash, repeat the command within an hour to continue where the rollout left off. After a
 failure, the command starts again with the first batch.

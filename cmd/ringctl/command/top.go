@@ -64,7 +64,8 @@ func newTopCommand(f *factory) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "top",
 		Short: "Open the dashboard",
-		Long: `Open the live dashboard: overview, rings, partitions, views, doctor, events, what-if and traces. Press ? for the keys.
+		Long: `Open the live dashboard: overview, rings, partitions, views, doctor, events, what-if, traces and tenants.
+Press ? for the keys.
 
 ringctl joins the cluster as a guest if the nodes can reach this machine, and polls one node otherwise. :ctx
 switches to another saved cluster.

@@ -4,7 +4,7 @@ config.Config:
   target: The components that this process runs, separated by commas.
   shutdown_delay: Time between the first failure of /ready and the shutdown, for load balancers.
   http_api_prefix: A prefix for the paths of the query API.
-  shutdown_handover_timeout: At shutdown, an ingester or live-store keeps serving for up to this time, until the other replicas no longer need it. With 0, it stops at once.
+  shutdown_handover_timeout: At shutdown, an ingester or live-store keeps serving for up to this time, until the other replicas no longer need it. With 0, it stops at once. An ingester does not wait if the replication factor is below 3.
 config.InstanceConfig:
   id: The name of this process in its rings; by default the host name.
 config.ServerConfig:
@@ -126,7 +126,7 @@ config.FrontendConfig:
   default_spans_per_span_set: Spans per span set if a search has no spss parameter; 0 means as many as allowed.
   max_spans_per_span_set: The most spans per span set that a search may request with spss; 0 means no limit.
   max_response_series: The most series in the result of a metrics query; with 0, only the built-in limit applies.
-  max_exemplars: Exemplars in the result of a metrics query, unless a hint in the query sets their number; at most 100.
+  max_exemplars: The most exemplars in the result of a metrics query, unless a hint in the query sets their number; at most 100.
 config.WorkerConfig.Compaction:
   compaction_cycle: Time between two checks for blocks to merge or delete.
   compaction_settle: How long a merge of only a few blocks waits for more blocks. If unset, blocks that total less than 1 MiB wait three times max_block_duration.
@@ -382,7 +382,7 @@ gossip.PropagationDelayTracker:
 tenant.Ingestion:
   rate_strategy: Apply the rate limit to each distributor (local) or to all together (global).
   rate_limit_bytes: The most bytes of OTLP protobuf per second.
-  burst_size_bytes: The burst that the rate limit allows. A larger export is refused, unless rate_limit_bytes is negative.
+  burst_size_bytes: The burst that the rate limit allows. A larger export is refused.
   write_path: One of replicated, partitions and kafka; if empty, distributor.write_path applies.
 tenant.Read:
   max_bytes_per_tag_values_query: The largest list of tags or tag values.
