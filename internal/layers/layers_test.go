@@ -24,7 +24,7 @@ const (
 		" engine/folderlock engine/internal/support/machine internal/clock engine/internal/components/backup" +
 		" engine/internal/storage/identity engine/peer/peerpb engine/catalog internal/humanize internal/shell"
 	// Backups compare and rewrite spans, and follow the retention, the deletions and the ID of their source.
-	backupImports = "engine/compactor engine/internal/storage/blockparts engine/tempoblock" +
+	backupImports = "engine/compactor engine/internal/storage/elsewhere" +
 		" engine/internal/storage/retention engine/internal/storage/identity engine/internal/storage/tracemarks" +
 		" engine/tenant engine/trace internal/humanize "
 	s3Imports = "engine/security engine/internal/support/awsauth engine/secret engine/bucket" +
@@ -105,6 +105,9 @@ var layers = map[string]string{
 	"engine/catalog/catalogtest": "engine/tenant engine/bucket engine/bucket/local engine/block engine/catalog engine/recent engine/trace" + queries, // buckets that fail on purpose
 	"engine/compactor":           "engine/columnar engine/trace engine/internal/storage/blockparts engine/tenant engine/bucket engine/bucket/local engine/block engine/catalog engine/tempoblock engine/query/dedup",
 
+	// It decides whether the spans of a block are in other blocks, and writes those that are not.
+	"engine/internal/storage/elsewhere": "engine/block engine/bucket engine/columnar engine/compactor engine/trace " +
+		"engine/internal/storage/blockparts engine/query/dedup engine/tempoblock",
 	"engine/internal/storage/blockparts": "engine/columnar engine/trace " +
 		"engine/block engine/bucket/local engine/recent", // writes a large block span by span
 	"engine/internal/storage/tracemarks":   "internal/clock engine/block engine/bucket engine/tenant engine/trace", // deletions and pins

@@ -22,6 +22,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/bucket"
 	"github.com/ringctl/ringctl/engine/compactor"
+	"github.com/ringctl/ringctl/engine/internal/storage/elsewhere"
 	"github.com/ringctl/ringctl/engine/internal/storage/identity"
 	"github.com/ringctl/ringctl/engine/internal/storage/retention"
 	"github.com/ringctl/ringctl/engine/internal/storage/sharedbucket"
@@ -228,13 +229,14 @@ func (s Source) continuesIn(ctx context.Context, b bucket.Bucket) (bool, error) 
 }
 
 func (r *run) sharesData(ctx context.Context) (bool, error) {
-	current, err := visibleBlocks(ctx, r.src)
+	current, _, err := visibleBlocks(ctx, r.src)
 	if err != nil || slices.ContainsFunc(current, func(e *entry) bool { return r.saved[e.blockKey] != nil }) {
 		return true, err
 	}
+	finder := elsewhere.Finder{Bucket: r.src}
 	for _, e := range r.prev.Blocks {
-		rest, err := subtract(ctx, r.b, e, r.src, current, nil)
-		if !isDamage(err) && (err != nil || rest.isPart) {
+		rest, err := finder.Find(ctx, r.b, e.meta(), elsewhere.Others{Kept: soundNear(e, current)})
+		if !isDamage(err) && (err != nil || rest.Some) {
 			return true, err
 		}
 	}

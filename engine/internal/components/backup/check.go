@@ -134,11 +134,18 @@ func readSum(ctx context.Context, b bucket.Bucket, name string, want objectSum) 
 }
 
 func decode(ctx context.Context, b bucket.Bucket, k blockKey) error {
-	all, err := segments(ctx, b, k, nil)
-	for i := 0; i < len(all) && err == nil; i++ {
-		err = all[i].Spans(ctx, allRows(all[i]).Append(nil), func(columnar.RawSpan) error { return nil })
+	open, err := block.Open(ctx, b, k.Tenant, k.ID, block.OpenOptions{})
+	if err != nil {
+		return err
 	}
-	return err
+	for _, s := range open.Segments() {
+		rows := columnar.NewBitmap(s.Info().Rows)
+		rows.Fill(s.Info().Rows)
+		if err := s.Spans(ctx, rows.Append(nil), func(columnar.RawSpan) error { return nil }); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // Check reads each object of some backups once, and returns what keeps them from being restored whole.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/compactor"
+	"github.com/ringctl/ringctl/engine/internal/storage/elsewhere"
 	"github.com/ringctl/ringctl/engine/internal/storage/retention"
 	"github.com/ringctl/ringctl/engine/internal/storage/tracemarks"
 	"github.com/ringctl/ringctl/internal/humanize"
@@ -133,21 +134,26 @@ func (t *tenantRun) decide(ctx context.Context, e *entry) error {
 		t.next.Released = append(t.next.Released, e.blockKey)
 		return nil
 	}
-	rest, err := subtract(ctx, t.b, e, t.b, others, deleted)
+	finder := elsewhere.Finder{Bucket: t.b}
+	rest, err := finder.Find(ctx, t.b, e.meta(), elsewhere.Others{Kept: soundNear(e, others), Deleted: deleted})
 	switch {
+	case err == nil && rest.All && (rest.Some || !e.Damaged): // without its meta.json, a block only looks empty
+		t.next.Released = append(t.next.Released, e.blockKey)
+		return nil
 	case e.Damaged:
 		t.miss(t.id, "spans of %s, which is damaged and exists only in the backup", e)
 	case isDamage(err):
 		t.miss(t.id, "exact counts, because %s cannot be compared with newer blocks; run with --verify: %v", e, err)
 	case err != nil:
 		return err
-	case rest.isPart || (e.Spans == 0 && e.Format == ""):
+	case rest.Some:
 		t.next.Released = append(t.next.Released, e.blockKey)
-		if rest.spans == 0 {
-			return nil
-		}
-		if e, err = t.saveRemainder(ctx, rest, e); err != nil {
+		if e, err = t.saveRemainder(ctx, rest); err != nil {
 			return err
+		}
+		if e.isExpired(t.Began, rules) { // they were in a neighbour that has expired before the block
+			t.next.Released = append(t.next.Released, e.blockKey)
+			return nil
 		}
 	}
 	// A limit of size takes the oldest blocks every day. They are kept all the same, so a guess only spares an alarm.
@@ -162,7 +168,7 @@ func (t *tenantRun) decide(ctx context.Context, e *entry) error {
 }
 
 // saveRemainder writes some spans of a block to the copy, as a new block.
-func (t *tenantRun) saveRemainder(ctx context.Context, rest remainder, of *entry) (*entry, error) {
+func (t *tenantRun) saveRemainder(ctx context.Context, rest *elsewhere.Result) (*entry, error) {
 	id, err := block.NewID()
 	if err != nil {
 		return nil, err
@@ -170,7 +176,7 @@ func (t *tenantRun) saveRemainder(ctx context.Context, rest remainder, of *entry
 	if err := t.noteUpload(ctx, blockKey{t.id, id}, usualObjects()); err != nil {
 		return nil, err
 	}
-	e, err := rest.write(ctx, t.b, id, of, t.Scratch)
+	e, err := writeRemainder(ctx, rest, t.b, id, t.Scratch)
 	if err != nil {
 		return nil, err
 	}

@@ -72,12 +72,14 @@ type entry struct {
 	// Lost is the retention that applied when the source was found to lack the spans; nil if it has them.
 	Lost *time.Duration `json:"lost_with_retention,omitempty"`
 
-	replaces []block.ID // known only if this run has read meta.json
+	// These are known only if this run has read meta.json.
+	replaces []block.ID
+	level    int
 }
 
 func newEntry(m *block.Meta) *entry {
 	return &entry{blockKey: blockKey{m.Tenant, m.ID}, Start: m.Start, End: m.End, Latest: m.Latest(),
-		Format: m.Format, Spans: m.Spans, replaces: m.Replaces}
+		Format: m.Format, Spans: m.Spans, replaces: m.Replaces, level: m.Level}
 }
 
 func (e *entry) bytes() (sum int64) {
@@ -229,7 +231,7 @@ func (c *Copy) describeMirror(ctx context.Context) (*Manifest, error) {
 		return nil, err
 	}
 	m := &Manifest{Version: version, ID: mirrorID, Began: last.Began, Missing: last.missing()}
-	blocks, err := visibleBlocks(ctx, c.b)
+	blocks, _, err := visibleBlocks(ctx, c.b)
 	if err != nil {
 		return nil, err
 	}
@@ -250,17 +252,20 @@ func (c *Copy) describeMirror(ctx context.Context) (*Manifest, error) {
 	return m, nil
 }
 
-// visibleBlocks returns the blocks that queries read.
-func visibleBlocks(ctx context.Context, b bucket.Bucket) (blocks []*entry, _ error) {
+// visibleBlocks returns the blocks that queries read, and by tenant the complete blocks that they do not read.
+func visibleBlocks(ctx context.Context, b bucket.Bucket) (blocks []*entry, hidden map[string][]*block.Meta, _ error) {
 	held, err := catalog.NewScanner(b).Scan(ctx, "")
 	whole := allBlocks(held)
+	hidden = map[string][]*block.Meta{}
 	for _, t := range slices.Sorted(maps.Keys(held)) {
 		err = errors.Join(err, held[t].ReadError)
+		isVisible := map[*block.Meta]bool{}
 		for _, m := range held[t].Visible() {
 			e := newEntry(m)
-			e.Damaged = !whole[e.blockKey]
+			e.Damaged, isVisible[m] = !whole[e.blockKey], true
 			blocks = append(blocks, e)
 		}
+		hidden[t] = slices.DeleteFunc(held[t].Metas(), func(m *block.Meta) bool { return isVisible[m] })
 	}
-	return blocks, err
+	return blocks, hidden, err
 }

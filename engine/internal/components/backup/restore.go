@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/bucket"
 	"github.com/ringctl/ringctl/engine/internal/storage/identity"
 	"github.com/ringctl/ringctl/engine/internal/storage/retention"
@@ -32,9 +33,11 @@ type restore struct {
 	from     *Copy
 	m        *Manifest // with the selected tenants, and the newest block first
 	to       bucket.Bucket
-	has      listing            // of to, before the restore
-	noted    retention.Settings // those that will apply in to
-	live     []*entry           // the blocks that queries of to read, for a merge
+	has      listing                  // of to, before the restore
+	noted    retention.Settings       // those that will apply in to
+	live     []*entry                 // the blocks that queries of to read, for a merge
+	hidden   map[string][]*block.Meta // the other blocks of to, by tenant
+	isSound  map[block.ID]bool        // the blocks of to that a merge has read whole
 	deleted  deletions
 	room     Space // that blocks may take
 	isLeased bool
@@ -59,7 +62,7 @@ func (c *Copy) Restore(ctx context.Context, id string, to bucket.Bucket, o Optio
 		return Result{}, err
 	}
 	slices.SortStableFunc(m.Blocks, func(a, b *entry) int { return b.Latest.Compare(a.Latest) })
-	r := &restore{Options: o, from: c, m: m, to: to, deleted: deletions{}}
+	r := &restore{Options: o, from: c, m: m, to: to, deleted: deletions{}, isSound: map[block.ID]bool{}}
 	r.result = Result{ID: m.ID, Blocks: len(m.Blocks), Missing: slices.Concat(m.Missing, c.lackedDeletions(m))}
 	for _, setting := range m.needs() {
 		r.note("the data needs the setting %s", setting)
@@ -154,7 +157,7 @@ func (r *restore) begin(ctx context.Context) (err error) {
 	if _, err := r.deleted.add(ctx, r.to, r.Tenants...); err != nil {
 		return err
 	}
-	r.live, err = visibleBlocks(ctx, r.to)
+	r.live, r.hidden, err = visibleBlocks(ctx, r.to)
 	return err
 }
 

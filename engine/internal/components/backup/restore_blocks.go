@@ -12,6 +12,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/bucket"
+	"github.com/ringctl/ringctl/engine/internal/storage/elsewhere"
 	"github.com/ringctl/ringctl/internal/humanize"
 )
 
@@ -145,7 +146,7 @@ func (r *restore) mergeBlocks(ctx context.Context) error {
 		case err != nil || rest == nil:
 		case r.isExpired(e): // the running tempod would delete it at once
 			expired = append(expired, e)
-		case len(tooMany) > 0 || !r.room.take(rest.space(e)):
+		case len(tooMany) > 0 || !r.room.take(spaceOf(rest, e)):
 			tooMany = append(tooMany, e)
 		default:
 			written, err = r.mergeBlock(ctx, e, rest)
@@ -162,7 +163,7 @@ func (r *restore) mergeBlocks(ctx context.Context) error {
 }
 
 // lacking returns the spans of a block that the installation lacks, or nil if there are none.
-func (r *restore) lacking(ctx context.Context, e *entry) (*remainder, error) {
+func (r *restore) lacking(ctx context.Context, e *entry) (*elsewhere.Result, error) {
 	hasIt := func(o *entry) bool {
 		return !o.Damaged && o.Tenant == e.Tenant && (o.ID == e.ID || slices.Contains(o.replaces, e.ID))
 	}
@@ -175,24 +176,41 @@ func (r *restore) lacking(ctx context.Context, e *entry) (*remainder, error) {
 				"%s in the bucket may have the same spans, but %w; move that block out of the bucket first", o, errDiffers)
 		}
 	}
-	rest, err := subtract(ctx, r.from.b, e, r.to, r.live, r.deleted[e.Tenant])
+	finder := elsewhere.Finder{Bucket: r.to, IsSound: r.checkPages}
+	others := elsewhere.Others{Kept: soundNear(e, r.live), Hidden: r.hidden[e.Tenant], Deleted: r.deleted[e.Tenant]}
+	rest, err := finder.Find(ctx, r.from.b, e.meta(), others)
 	if errors.Is(err, bucket.ErrDenied) { // by the copy, or by the installation
 		return nil, errors.Join(err, r.probe(ctx, e))
 	}
-	if err != nil || (rest.isPart && rest.spans == 0) {
+	if err != nil || (rest.All && rest.Some) {
 		return nil, err
 	}
-	return &rest, nil
+	return rest, nil
+}
+
+// checkPages reports whether a block of the installation can be read. The spans of a damaged block are restored.
+func (r *restore) checkPages(ctx context.Context, m *block.Meta) (bool, error) {
+	if _, isChecked := r.isSound[m.ID]; !isChecked && m.Format == "" {
+		open, err := block.Open(ctx, r.to, m.Tenant, m.ID, block.OpenOptions{})
+		if err == nil {
+			err = open.Check(ctx, r.to)
+		}
+		if _, isCorrupt := errors.AsType[*block.CorruptError](err); err != nil && !isCorrupt {
+			return false, err
+		}
+		r.isSound[m.ID] = err == nil
+	}
+	return r.isSound[m.ID] || m.Format != "", nil
 }
 
 // mergeBlock copies a block or some of its spans, and returns the block that it has written.
-func (r *restore) mergeBlock(ctx context.Context, e *entry, rest *remainder) (written *entry, err error) {
-	if !rest.isPart || r.DryRun {
+func (r *restore) mergeBlock(ctx context.Context, e *entry, rest *elsewhere.Result) (written *entry, err error) {
+	if !rest.Some || r.DryRun {
 		written, err = e, r.copyBlock(ctx, e)
 	} else {
 		var id block.ID
 		if id, err = block.NewID(); err == nil {
-			written, err = rest.write(ctx, r.to, id, e, r.Scratch)
+			written, err = writeRemainder(ctx, rest, r.to, id, r.Scratch)
 		}
 	}
 	if err == nil && !r.DryRun {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/ringctl/ringctl/engine/internal/storage/elsewhere"
 	"github.com/ringctl/ringctl/internal/humanize"
 )
 
@@ -49,11 +50,11 @@ func (e *entry) space() (s Space) {
 	return s
 }
 
-// space estimates the size of some spans of a block.
-func (rest *remainder) space(of *entry) Space {
+// spaceOf estimates the size of some spans of a block.
+func spaceOf(rest *elsewhere.Result, of *entry) Space {
 	s := of.space()
-	if rest.isPart && of.Spans > 0 {
-		s.Bytes = int64(float64(s.Bytes) * float64(rest.spans) / float64(of.Spans))
+	if rest.Some && of.Spans > 0 {
+		s.Bytes = int64(float64(s.Bytes) * float64(rest.Lacking) / float64(of.Spans))
 	}
 	return s
 }

@@ -102,6 +102,47 @@ func (w *world) merge(i, j int) {
 	w.publish(dir, m)
 }
 
+// repeat uploads spans again, and settles the blocks that had them.
+func (w *world) repeat(numbers ...int) {
+	w.now = w.now.Add(time.Minute)
+	var spans []catalogtest.Span
+	for _, n := range numbers {
+		spans = append(spans, catalogtest.Span{Trace: n, Number: n})
+	}
+	later := catalogtest.UploadBlock(w.t, w.src, "a", w.times[numbers[0]-1], w.now, spans)
+	w.blocks = append(w.blocks, later)
+	w.settle(later)
+}
+
+// settle lets the other blocks leave their spans to a later one, and removes their inputs at once.
+func (w *world) settle(later *block.Meta) {
+	for _, in := range slices.Clone(w.blocks) {
+		if in == later || !in.MayShareSpans(later) {
+			continue
+		}
+		known := *in
+		known.Settled, known.SharesWith = true, []block.ID{later.ID}
+		rules := compactor.Config{SettleWindow: time.Minute, MaxSpans: 1, MaxBytes: 1 << 30}
+		for _, job := range compactor.PlanSettling(w.now.Add(3*time.Hour), []*block.Meta{&known, later}, rules) {
+			if len(job.Inputs) == 1 && job.Inputs[0] == &known {
+				dir := w.t.TempDir()
+				m, err := compactor.Settle(w.t.Context(), w.src, w.src, job, dir)
+				w.must(err)
+				job.Inherit(m, w.blocks)
+				w.publish(dir, m)
+			}
+		}
+	}
+}
+
+func (w *world) mergeInto(to bucket.Bucket, id string) {
+	w.t.Helper()
+	r, err := w.copy().Restore(w.t.Context(), id, to, w.options(Options{Merge: true}))
+	if w.must(err); len(r.Missing) > 0 {
+		w.fail("got %q as missing, want a complete merge", r.Missing)
+	}
+}
+
 func (w *world) publish(dir string, m *block.Meta) {
 	w.must(compactor.Publish(w.t.Context(), w.src, filepath.Join(dir, "a", m.ID), m, w.now))
 	w.removeIf(func(o *block.Meta) bool { return slices.Contains(m.Replaces, o.ID) })
