@@ -146,7 +146,7 @@ func (t *tenantRun) decide(ctx context.Context, e *entry) error {
 		t.miss(t.id, "exact counts, because %s cannot be compared with newer blocks; run with --verify: %v", e, err)
 	case err != nil:
 		return err
-	case rest.Some:
+	case !rest.CanBeCopied:
 		t.next.Released = append(t.next.Released, e.blockKey)
 		if e, err = t.saveRemainder(ctx, rest); err != nil {
 			return err

@@ -182,7 +182,7 @@ func (r *restore) lacking(ctx context.Context, e *entry) (*elsewhere.Result, err
 	if errors.Is(err, bucket.ErrDenied) { // by the copy, or by the installation
 		return nil, errors.Join(err, r.probe(ctx, e))
 	}
-	if err != nil || (rest.All && rest.Some) {
+	if err != nil || rest.All {
 		return nil, err
 	}
 	return rest, nil
@@ -205,7 +205,7 @@ func (r *restore) checkPages(ctx context.Context, m *block.Meta) (bool, error) {
 
 // mergeBlock copies a block or some of its spans, and returns the block that it has written.
 func (r *restore) mergeBlock(ctx context.Context, e *entry, rest *elsewhere.Result) (written *entry, err error) {
-	if !rest.Some || r.DryRun {
+	if rest.CanBeCopied || r.DryRun {
 		written, err = e, r.copyBlock(ctx, e)
 	} else {
 		var id block.ID
