@@ -19,8 +19,8 @@ import (
 
 // keepLost decides on each block of the copy that the source does not have.
 //
-// Being absent from the source is no reason to give a block up. It is released only if it has expired, if a checked
-// block of this backup names it as an input, or if a comparison finds each of its spans in such blocks or deleted.
+// Being absent from the source is no reason to give a block up. It is released only if it has expired, or if
+// package elsewhere finds each of its spans deleted or in the checked blocks of this backup.
 // Otherwise its remaining spans join the backup, and take part in the next comparisons, so none is there twice.
 // Blocks that interrupted runs have left get the same treatment; blocks that no run has written are ignored. A release
 // stands, until its proof is in doubt: the retention has grown, a block of the tenant is damaged, or the previous run
@@ -129,8 +129,7 @@ func (t *tenantRun) decide(ctx context.Context, e *entry) error {
 			deleted = nil
 		}
 	}
-	isMerged := slices.ContainsFunc(t.kept, func(o *entry) bool { return !o.Damaged && slices.Contains(o.replaces, e.ID) })
-	if isMerged || e.isExpired(t.Began, rules) || (t.ForgetLost && (isKnown || e.Damaged)) {
+	if e.isExpired(t.Began, rules) || (t.ForgetLost && (isKnown || e.Damaged)) {
 		t.next.Released = append(t.next.Released, e.blockKey)
 		return nil
 	}

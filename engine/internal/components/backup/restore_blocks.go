@@ -164,10 +164,7 @@ func (r *restore) mergeBlocks(ctx context.Context) error {
 
 // lacking returns the spans of a block that the installation lacks, or nil if there are none.
 func (r *restore) lacking(ctx context.Context, e *entry) (*elsewhere.Result, error) {
-	hasIt := func(o *entry) bool {
-		return !o.Damaged && o.Tenant == e.Tenant && (o.ID == e.ID || slices.Contains(o.replaces, e.ID))
-	}
-	if slices.ContainsFunc(r.live, hasIt) {
+	if slices.ContainsFunc(r.live, func(o *entry) bool { return !o.Damaged && o.blockKey == e.blockKey }) {
 		return nil, nil
 	}
 	for _, o := range r.live {

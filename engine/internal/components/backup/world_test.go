@@ -102,6 +102,16 @@ func (w *world) merge(i, j int) {
 	w.publish(dir, m)
 }
 
+// mergeWithLineage is merge with an output that also names the blocks that its inputs have replaced.
+func (w *world) mergeWithLineage(i, j int) {
+	a, b, dir := w.blocks[i], w.blocks[j], w.t.TempDir()
+	job := compactor.Job{Tenant: "a", Inputs: []*block.Meta{a, b}}
+	job.Replaces = slices.Concat([]block.ID{a.ID, b.ID}, a.Replaces, b.Replaces)
+	m, err := compactor.Merge(w.t.Context(), w.src, "a", job, dir)
+	w.must(err)
+	w.publish(dir, m)
+}
+
 // repeat uploads spans again, and settles the blocks that had them.
 func (w *world) repeat(numbers ...int) {
 	w.now = w.now.Add(time.Minute)
