@@ -190,6 +190,7 @@ func (h *history) purge(in *block.Meta) {
 
 func (h *history) step() {
 	events := strings.Fields("ingest ingest ingest merge merge merge age pin unpin delete purge lose-block resend " +
+		"repeat repeat " +
 		"backup backup backup backup lose-disk swap prune prune restore neighbours")
 	event, order, n := events[h.rng.IntN(len(events))], h.rng.Perm(len(h.blocks)), 1+h.rng.IntN(len(h.times))
 	_, isDeleted := h.deleted[n]
@@ -218,6 +219,8 @@ func (h *history) step() {
 		h.lose(order[0])
 	case event == "resend" && !isDeleted && !slices.Contains(h.found(h.src), n):
 		h.upload(n)
+	case event == "repeat" && !isDeleted && slices.Contains(h.found(h.src), n):
+		h.repeat(n)
 	case event == "backup":
 		h.backUp()
 	case len(h.backups) == 0:

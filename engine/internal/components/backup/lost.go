@@ -24,7 +24,7 @@ import (
 // Otherwise its remaining spans join the backup, and take part in the next comparisons, so none is there twice.
 // Blocks that interrupted runs have left get the same treatment; blocks that no run has written are ignored. A release
 // stands, until its proof is in doubt: the retention has grown, a block of the tenant is damaged, or the previous run
-// is dated in the future.
+// is dated in the future or was made by an earlier release.
 func (r *run) keepLost(ctx context.Context) error {
 	noted, err := r.notedRetention(ctx, r.next)
 	if err != nil {
@@ -48,6 +48,7 @@ func (r *run) keepLost(ctx context.Context) error {
 	for _, k := range r.prev.Released {
 		released[k] = true
 	}
+	r.next.Proven = true
 	r.next.Blocks, r.next.Retention = nil, map[string]time.Duration{}
 	for _, id := range slices.Sorted(maps.Keys(stored)) {
 		before, ok := r.prev.Retention[id]
@@ -79,7 +80,7 @@ func (t *tenantRun) decideAll(ctx context.Context, stored []blockKey, released m
 	}
 	for _, wasReleased := range []bool{false, true} { // the first round may find damage
 		stands := wasReleased && !t.troubled[t.id] && retention.Longer(t.before, t.rules.Retention) == t.before &&
-			t.prev.Began.Sub(t.Began) <= maxSkew
+			t.prev.Began.Sub(t.Began) <= maxSkew && t.prev.Proven
 		var absent []*entry
 		for _, k := range stored {
 			if decided[k] || released[k] != wasReleased {
@@ -122,7 +123,7 @@ func (t *tenantRun) decide(ctx context.Context, e *entry) error {
 	if isKnown {
 		rules.Retention = retention.Longer(rules.Retention, *old.Lost)
 	}
-	if isKnown && !old.Damaged { // the previous run has compared it with all that it knew
+	if isKnown && !old.Damaged && t.prev.Proven { // the previous run has compared it with all that it knew
 		wasSound := func(o *entry) bool { return t.saved[o.blockKey] != nil && !t.saved[o.blockKey].Damaged }
 		others = slices.DeleteFunc(slices.Clone(others), wasSound)
 		if slices.Equal(t.prev.Deletions, t.next.Deletions) {

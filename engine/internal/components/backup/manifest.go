@@ -42,6 +42,9 @@ type Manifest struct {
 	Deletions []string                 `json:"deletions,omitempty"` // the names of all that the copy had
 	// Released has the other blocks of the copy of which each span is in Blocks, deleted, or expired.
 	Released []blockKey `json:"released,omitempty"`
+	// Proven reports that package elsewhere has decided on Released. Up to release 0.6.0, a block was also released if
+	// a settled block replaced it, so the releases in such a manifest are checked again.
+	Proven bool `json:"released_with_proof,omitempty"`
 }
 
 // Source names an installation.
