@@ -3,7 +3,6 @@ package backendworker
 import (
 	"context"
 	"errors"
-	"maps"
 	"slices"
 	"time"
 
@@ -154,30 +153,6 @@ func (w *Worker) writeIndex(
 
 // sameBlock compares entries of an index. Entries of damaged blocks are made anew for each one.
 func sameBlock(a, b *block.Meta) bool { return a == b || a.ID == b.ID && a.DataBytes == b.DataBytes }
-
-// removeReplaced removes blocks that were replaced long enough ago.
-func (w *Worker) removeReplaced(
-	ctx context.Context, t *ownedTenant, now time.Time, h *catalog.TenantBlocks, rules compactor.Config,
-) error {
-	clear(t.verified) // a block that was sound in an earlier cycle may be lost by now
-	maps.DeleteFunc(t.pageChecks, func(_ block.ID, c pageCheck) bool { return now.Sub(c.at) >= recheckPages })
-	var errs []error
-	for _, list := range compactor.Replaced(now, h.Blocks, rules) {
-		for _, r := range list {
-			ok, err := w.verify(ctx, t, now, r.By, h)
-			if ok && err == nil {
-				err = w.remove(ctx, t.id, r.ID, "replaced", "by", r.By)
-			}
-			if err != nil {
-				errs = append(errs, err)
-			}
-			if !ok || err != nil {
-				break
-			}
-		}
-	}
-	return errors.Join(errs...)
-}
 
 // removeExpired removes blocks that are older than the retention, once they have
 // been out of the index long enough. It also removes damaged blocks of that age.

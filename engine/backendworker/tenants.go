@@ -22,6 +22,7 @@ type ownedTenant struct {
 	id         string
 	index      *writtenIndex // nil if it has to be written
 	pageChecks map[block.ID]pageCheck
+	proofs     map[block.ID]proof
 	verified   map[block.ID]bool      // merged blocks that could be opened in this cycle
 	damaged    map[block.ID]bool      // damaged blocks that were logged
 	unlisted   map[block.ID]time.Time // expired blocks, with the time they left the index
@@ -53,7 +54,7 @@ func (w *Worker) claim(tenants []string, now time.Time) (owned []*ownedTenant) {
 		if w.owned[id] == nil {
 			w.owned[id] = &ownedTenant{
 				id: id, verified: map[block.ID]bool{}, damaged: map[block.ID]bool{}, unlisted: map[block.ID]time.Time{},
-				pageChecks: map[block.ID]pageCheck{}, foreign: map[block.ID]time.Time{},
+				pageChecks: map[block.ID]pageCheck{}, foreign: map[block.ID]time.Time{}, proofs: map[block.ID]proof{},
 			}
 		}
 		owned = append(owned, w.owned[id])

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/bucket"
 	"github.com/ringctl/ringctl/engine/catalog"
 )
 
@@ -26,25 +25,28 @@ type pageCheck struct {
 func (w *Worker) verify(
 	ctx context.Context, t *ownedTenant, now time.Time, id block.ID, h *catalog.TenantBlocks,
 ) (bool, error) {
-	if t.verified[id] {
-		return true, nil
-	}
-	merged, err := block.Open(ctx, w.b, t.id, id, block.OpenOptions{})
-	if err == nil {
-		err = w.checkPages(ctx, t, now, id, merged)
-	}
-	var damage *block.CorruptError
+	err := w.readWhole(ctx, t, now, id)
 	switch {
-	case err == nil:
-		t.verified[id] = true
-		return true, nil
-	case !errors.As(err, &damage) && !errors.Is(err, bucket.ErrNotFound):
-		return false, err
+	case !isLost(err):
+		return err == nil, err
 	case !catalog.Replaceable(h.Metas(), id):
 		return false, fmt.Errorf("merged block is damaged and some of its inputs no longer exist; restore it from a backup: %w", err)
 	}
 	w.log.Error("merged block is damaged, using its inputs again", "tenant", t.id, "block", id, "err", err)
 	return false, w.remove(ctx, t.id, id, "damaged")
+}
+
+// readWhole returns an error unless a block can be opened in this cycle, and its pages have been read lately.
+func (w *Worker) readWhole(ctx context.Context, t *ownedTenant, now time.Time, id block.ID) error {
+	if t.verified[id] {
+		return nil
+	}
+	b, err := block.Open(ctx, w.b, t.id, id, block.OpenOptions{})
+	if err == nil {
+		err = w.checkPages(ctx, t, now, id, b)
+	}
+	t.verified[id] = err == nil
+	return err
 }
 
 // checkPages finds damage that a sound footer does not show, while the inputs can still repair it.

@@ -101,8 +101,8 @@ type Meta struct {
 	// OtherFieldsTruncated reports that keys of other scopes than spans may be missing, however short the list is.
 	// FieldsTruncated is then set too.
 	OtherFieldsTruncated bool `json:"other_fields_truncated,omitempty"`
-	// Replaces lists the blocks whose spans this one contains. Readers skip those
-	// blocks while they still exist.
+	// Replaces lists the blocks that this one hides: readers skip them while they still exist. It is no proof that this
+	// block has their spans, see Settled.
 	Replaces []ID `json:"replaces,omitempty"`
 	// Settled reports that this block, or one that it was merged from, was compared with the blocks of its time. It may
 	// then lack those spans of the blocks in Replaces that a block with a later Received has.

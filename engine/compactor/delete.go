@@ -41,13 +41,15 @@ func Removable(now time.Time, m *block.Meta, cfg Config) bool {
 // Removal is a replaced block that can be removed.
 type Removal struct {
 	ID block.ID
-	By block.ID // the visible block that contains its spans; verify it first
+	By block.ID // the visible block that hides it; verify it first
 }
 
-// Replaced returns the replaced blocks that may be removed: visible blocks that
-// were complete at least cfg.Delay ago contain all their spans, and removing them
-// does not change which blocks are visible. Each list must be processed in order,
-// and may be interrupted at any point. The lists are independent.
+// Replaced returns the blocks that no reader needs: visible blocks that were complete at least cfg.Delay ago hide them,
+// and removing them does not change which blocks are visible. Each list must be processed in order, and may be
+// interrupted at any point. The lists are independent.
+//
+// The caller must still find the spans of each block elsewhere, because a settled block may have left some to a
+// neighbour that is lost by now.
 func Replaced(now time.Time, stored []catalog.StoredBlock, cfg Config) [][]Removal {
 	cfg = cfg.WithDefaults()
 	all := make([]*block.Meta, 0, len(stored))

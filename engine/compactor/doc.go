@@ -6,7 +6,7 @@
 // in the same hour and have the same level, small or old ones first, and prefers blocks
 // that overlap in time, because they may contain copies of the same spans.
 // [Expired] returns the blocks beyond the retention. [Replaced] returns the blocks
-// whose spans are all in merged blocks that every reader has noticed by now. These
+// that are hidden by merged blocks that every reader has noticed by now. These
 // functions are pure: every worker computes the same result from the same blocks.
 //
 // [Merge] copies the inputs of a job to a local folder and merges them there

@@ -307,7 +307,8 @@ const (
 		" engine/wal engine/block engine/block/parquet engine/bucket engine/bucket/local engine/durable internal/clock" +
 		diskSpace
 	workerImports = domain + transport + storage + diskSpace + " engine/internal/storage/rangecache" +
-		" engine/internal/domain/readplan engine/internal/storage/tracemarks engine/panics internal/clock"
+		" engine/internal/domain/readplan engine/internal/storage/tracemarks engine/panics internal/clock" +
+		" engine/internal/storage/elsewhere"
 
 	// The budget has the room for large dictionaries.
 	tempoImports = "engine/internal/storage/blockparts engine/durable engine/trace engine/bucket engine/bucket/local" +
