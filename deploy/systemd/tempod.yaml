@@ -11,6 +11,8 @@ distributor:
         grpc: {endpoint: "localhost:4317"} # "0.0.0.0:4317" accepts spans from other machines
         http: {endpoint: "localhost:4318"}
 
-backend_worker:
-  compaction:
-    block_retention: 336h
+# Traces are deleted after 14 days, unless you set another retention. This file sets none, so that a reinstalled copy
+# of it cannot shorten yours.
+# backend_worker:
+#   compaction:
+#     block_retention: 2160h

@@ -1,7 +1,6 @@
 package backendworker
 
 import (
-	"log/slog"
 	"slices"
 	"testing"
 	"time"
@@ -100,7 +99,7 @@ func TestSpansOfDeletedTracesAreNotSaved(t *testing.T) {
 	s, neighbour := newRelying(t)
 	s.must(block.Delete(t.Context(), s.b, "t", neighbour.ID))
 	w := s.worker()
-	w.cfg.Marks = tracemarks.NewStore(s.b, slog.New(slog.DiscardHandler))
+	w.cfg.Marks = tracemarks.NewStore(s.b, quiet)
 	_, err := w.cfg.Marks.Delete(t.Context(), "t", []trace.ID{catalogtest.TraceID(1 + 55%3)}, tracemarks.Origin{})
 	s.must(err)
 	w.cfg.Compaction, s.now = s.rules, s.now.Add(time.Hour)

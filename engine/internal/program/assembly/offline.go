@@ -5,7 +5,6 @@ import (
 	"log/slog"
 	"path/filepath"
 	"strings"
-	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -76,7 +75,7 @@ func NotedRules(cfg *config.Config, log *slog.Logger) func(retention.Settings, s
 	}
 	return func(noted retention.Settings, tenantID string) compactor.Config {
 		rules := compactionRules(cfg)
-		var written map[string]time.Duration
+		var written writtenLimits
 		if err == nil {
 			rules, _ = limits.compaction(tenantID, rules)
 			written = limits.writtenRetentions()

@@ -37,7 +37,7 @@ type overrides struct {
 	mu         sync.Mutex // guards what current is made of
 	operator   *tenant.Overrides
 	settings   map[string]tenant.Settings
-	retentions map[string]time.Duration // see writtenRetentions
+	retentions writtenLimits
 }
 
 func openOverrides(cfg config.OverridesConfig, log *slog.Logger, reg prometheus.Registerer) (*overrides, error) {
@@ -129,8 +129,8 @@ func (o *overrides) ofOperator() *tenant.Overrides {
 	return o.operator
 }
 
-// writtenRetentions returns the entries of the file that have a retention. The map is read-only.
-func (o *overrides) writtenRetentions() map[string]time.Duration {
+// writtenRetentions returns the retentions and size limits that are written in the file.
+func (o *overrides) writtenRetentions() writtenLimits {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	return o.retentions

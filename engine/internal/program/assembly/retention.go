@@ -17,28 +17,54 @@ import (
 	"github.com/ringctl/ringctl/internal/clock"
 )
 
-// writtenRetentions returns the entries of a valid overrides file that have a retention. The merged limits cannot tell
-// those from entries that inherit one.
-func writtenRetentions(text []byte) (map[string]time.Duration, error) {
+// writtenLimits has the values in an overrides file that delete data, by entry. The merged limits cannot tell a
+// written value from an inherited one. The maps are read-only.
+type writtenLimits struct {
+	periods map[string]time.Duration
+	sizes   map[string]int64
+}
+
+// writtenRetentions reads a valid overrides file.
+func writtenRetentions(text []byte) (writtenLimits, error) {
 	type value struct {
 		Retention *tenant.Duration `yaml:"block_retention"`
 	}
 	var file struct {
 		Overrides map[string]struct {
 			Flat       value `yaml:",inline"` // as in Tempo 2
-			Compaction value `yaml:"compaction"`
+			Compaction struct {
+				Value value  `yaml:",inline"`
+				Size  *int64 `yaml:"max_stored_bytes"`
+			} `yaml:"compaction"`
 		} `yaml:"overrides"`
 	}
 	err := yaml.Unmarshal(text, &file)
-	written := map[string]time.Duration{}
+	written := writtenLimits{map[string]time.Duration{}, map[string]int64{}}
 	for id, entry := range file.Overrides {
-		for _, v := range []value{entry.Flat, entry.Compaction} {
+		for _, v := range []value{entry.Flat, entry.Compaction.Value} {
 			if v.Retention != nil {
-				written[id] = time.Duration(*v.Retention)
+				written.periods[id] = time.Duration(*v.Retention)
 			}
+		}
+		if size := entry.Compaction.Size; size != nil {
+			written.sizes[id] = *size
 		}
 	}
 	return written, err
+}
+
+// highest returns the value of a tenant in the place with the highest precedence that has one.
+func highest[T ~int64](inDefaults T, entries map[string]T, tenantID string) (T, retention.Source) {
+	if value, ok := entries[tenantID]; ok && tenantID != tenant.Wildcard {
+		return value, retention.Tenant
+	}
+	if value, ok := entries[tenant.Wildcard]; ok {
+		return value, retention.Wildcard
+	}
+	if inDefaults > 0 {
+		return inDefaults, retention.ConfigFile
+	}
+	return 0, retention.Default
 }
 
 // retentions applies the retention of the configuration, or the one that was set if that has gone missing.
@@ -52,28 +78,25 @@ type retentions struct {
 }
 
 // setting returns the configured retention of a tenant. A zero in the overrides stands for that of the backend worker.
-func (r *retentions) setting(written map[string]time.Duration, tenantID string) retention.Setting {
-	inDefaults := time.Duration(r.cfg.Overrides.Defaults.Compaction.BlockRetention)
-	s := retention.Setting{Period: inDefaults, Source: retention.ConfigFile}
-	if period, ok := written[tenant.Wildcard]; ok {
-		s = retention.Setting{Period: period, Source: retention.Wildcard}
-	}
-	if period, ok := written[tenantID]; ok && tenantID != tenant.Wildcard {
-		s = retention.Setting{Period: period, Source: retention.Tenant}
-	}
-	switch {
-	case s.Period > 0:
+func (r *retentions) setting(written writtenLimits, tenantID string) (s retention.Setting) {
+	defaults := r.cfg.Overrides.Defaults.Compaction
+	s.Size.Bytes, s.Size.Source = highest(defaults.MaxStoredBytes, written.sizes, tenantID)
+	s.Period, s.Source = highest(time.Duration(defaults.BlockRetention), written.periods, tenantID)
+	if s.Period > 0 {
 		return s
-	case config.RetentionChosen(r.cfg):
-		return retention.Setting{Period: r.cfg.Worker.Compaction.BlockRetention, Source: retention.ConfigFile}
 	}
-	return retention.Setting{Period: r.cfg.Worker.Compaction.BlockRetention}
+	s.Period, s.Source = r.cfg.Worker.Compaction.BlockRetention, retention.Default
+	if config.RetentionChosen(r.cfg) {
+		s.Source, s.InWorker = retention.ConfigFile, true
+	}
+	return s
 }
 
-// compaction is [overrides.compaction] with the retention that applies.
+// compaction is [overrides.compaction] with the retention and the size limit that apply.
 func (r *retentions) compaction(tenantID string, all compactor.Config) (compactor.Config, bool) {
 	c, merge := r.limits.compaction(tenantID, all)
-	c.Retention = r.record.Period(tenantID, r.setting(r.limits.writtenRetentions(), tenantID))
+	applied := r.record.Of(tenantID, r.setting(r.limits.writtenRetentions(), tenantID))
+	c.Retention, c.MaxStored = applied.Period, applied.Size.Bytes
 	if r.workers != nil {
 		c.Retention = r.workers.Period(tenantID, c.Retention)
 	}
@@ -84,7 +107,7 @@ func (r *retentions) compaction(tenantID string, all compactor.Config) (compacto
 func (r *retentions) update(ctx context.Context) {
 	written := r.limits.writtenRetentions()
 	configured := retention.Settings{Shared: r.setting(written, tenant.Wildcard), Tenants: map[string]retention.Setting{}}
-	for id := range written {
+	for _, id := range slices.AppendSeq(slices.Collect(maps.Keys(written.periods)), maps.Keys(written.sizes)) {
 		if id != tenant.Wildcard {
 			configured.Tenants[id] = r.setting(written, id)
 		}
@@ -96,7 +119,7 @@ func (r *retentions) update(ctx context.Context) {
 }
 
 // warnOfZeros logs each zero in the overrides that deletes, because the same value of the backend worker keeps.
-func (r *retentions) warnOfZeros(written map[string]time.Duration) {
+func (r *retentions) warnOfZeros(written writtenLimits) {
 	zeros := map[string]bool{}
 	warn := func(where, tenantID string) {
 		period := r.record.Period(tenantID, r.setting(written, tenantID))
@@ -106,11 +129,11 @@ func (r *retentions) warnOfZeros(written map[string]time.Duration) {
 				"where", where, "retention", period)
 		}
 	}
-	if _, isReplaced := written[tenant.Wildcard]; config.ZeroRetentionInDefaults(r.cfg) && !isReplaced {
+	if _, isReplaced := written.periods[tenant.Wildcard]; config.ZeroRetentionInDefaults(r.cfg) && !isReplaced {
 		warn("overrides.defaults", tenant.Wildcard)
 	}
-	for _, id := range slices.Sorted(maps.Keys(written)) {
-		if written[id] == 0 {
+	for _, id := range slices.Sorted(maps.Keys(written.periods)) {
+		if written.periods[id] == 0 {
 			warn("tenant "+id, id)
 		}
 	}

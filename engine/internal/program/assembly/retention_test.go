@@ -12,6 +12,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/ringctl/ringctl/engine/catalog/catalogtest"
+	"github.com/ringctl/ringctl/engine/compactor"
 	"github.com/ringctl/ringctl/engine/internal/program/config"
 	"github.com/ringctl/ringctl/engine/internal/storage/retention"
 )
@@ -34,7 +35,12 @@ func TestOnlyWrittenValuesShortenTheRetention(t *testing.T) {
 		"written default":   {{worker("2160h"), "", 2160, ""}, {worker("336h"), "", 336, ""}, {"", "", 336, ""}},
 		"default is longer": {{worker("24h"), "", 24, ""}, {"", "", 336, ""}},
 		"overrides.defaults": {
-			{defaults("2160h"), "", 2160, ""}, {"", "", 2160, missing}, {worker("24h"), "", 24, ""}},
+			{defaults("2160h"), "", 2160, ""}, {"", "", 2160, missing}, {worker("24h"), "", 2160, missing},
+			{defaults("24h"), "", 24, ""}},
+		"lost defaults beside the worker's setting": {
+			{worker("336h") + defaults("2160h"), "", 2160, ""}, {worker("336h"), "", 2160, "set overrides.defaults."},
+			{worker("336h") + defaults("0s"), "", 2160, missing}, {worker("336h") + defaults("336h"), "", 336, ""},
+			{worker("336h"), "", 336, ""}, {worker("24h"), "", 24, ""}},
 		"lost wildcard": {
 			{worker("24h"), entry(`"*"`, "48h"), 48, ""}, {worker("24h"), "", 48, missing},
 			{worker("24h"), entry(`"*"`, "24h"), 24, ""}, {worker("24h"), "", 24, ""}, {worker("1h"), "", 1, ""}},
@@ -48,21 +54,52 @@ func TestOnlyWrittenValuesShortenTheRetention(t *testing.T) {
 	} {
 		b := new(catalogtest.Bucket)
 		for i, s := range starts {
-			var out bytes.Buffer
-			log, dir := slog.New(slog.NewTextHandler(&out, nil)), t.TempDir()
-			cfg := config.Default(config.TargetAll, dir)
-			must(t, config.Parse(&cfg, []byte(s.config)))
-			cfg.Overrides.File = filepath.Join(dir, "overrides.yaml")
-			must(t, os.WriteFile(cfg.Overrides.File, []byte("overrides: {"+s.overrides+"}"), 0o600))
-			limits, err := openOverrides(cfg.Overrides, log, prometheus.NewRegistry())
-			must(t, err)
-			r := &retentions{cfg: &cfg, limits: limits, record: retention.NewRecord(b, log), log: log}
-			r.update(t.Context())
-			rules, _ := r.compaction("a", compactionRules(&cfg))
-			isWarned := strings.Contains(out.String(), s.warning) && (s.warning != "" || out.Len() == 0)
+			rules, out := startWorker(t, b, s.config, s.overrides)
+			isWarned := strings.Contains(out, s.warning) && (s.warning != "" || out == "")
 			if rules.Retention != s.hours*time.Hour || !isWarned {
-				t.Errorf("%s, start %d: got %v and the log %q, want %dh and %q", name, i, rules.Retention, &out, s.hours, s.warning)
+				t.Errorf("%s, start %d: got %v and the log %q, want %dh and %q", name, i, rules.Retention, out, s.hours, s.warning)
 			}
+		}
+	}
+}
+
+// startWorker returns the rules that a new backend worker applies to the tenant "a", and its log.
+func startWorker(t *testing.T, b *catalogtest.Bucket, configuration, overrides string) (compactor.Config, string) {
+	var out bytes.Buffer
+	log, dir := slog.New(slog.NewTextHandler(&out, nil)), t.TempDir()
+	cfg := config.Default(config.TargetAll, dir)
+	must(t, config.Parse(&cfg, []byte(configuration)))
+	cfg.Overrides.File = filepath.Join(dir, "overrides.yaml")
+	must(t, os.WriteFile(cfg.Overrides.File, []byte("overrides: {"+overrides+"}"), 0o600))
+	limits, err := openOverrides(cfg.Overrides, log, prometheus.NewRegistry())
+	must(t, err)
+	r := &retentions{cfg: &cfg, limits: limits, record: retention.NewRecord(b, log), log: log}
+	r.update(t.Context())
+	rules, _ := r.compaction("a", compactionRules(&cfg))
+	return rules, out.String()
+}
+
+func TestOnlyWrittenValuesLowerTheSizeLimit(t *testing.T) {
+	const defaults = "overrides: {defaults: {compaction: {max_stored_bytes: 50}}}"
+	entry := func(id, v string) string { return id + ": {compaction: {max_stored_bytes: " + v + "}}," }
+	b := new(catalogtest.Bucket)
+	for i, start := range []struct {
+		config, overrides string
+		want              int64
+		isWarned          bool
+	}{
+		{defaults, "", 50, false},
+		{defaults, entry("a", "500"), 500, false},
+		{defaults, entry(`"*"`, "70"), 500, true},
+		{defaults, entry("a", "0"), 0, false},
+		{defaults, "", 0, true},
+		{defaults, entry("a", "50"), 50, false},
+		{defaults, entry(`"*"`, "70") + "a: {compaction: {block_retention: 1000h}}", 70, false},
+		{"", "a: {compaction: {block_retention: 1000h}}", 0, false},
+	} {
+		rules, log := startWorker(t, b, start.config, start.overrides)
+		if rules.MaxStored != start.want || strings.Contains(log, "tenant=a") != start.isWarned {
+			t.Errorf("start %d: got %d and the log %q, want %+v", i, rules.MaxStored, log, start)
 		}
 	}
 }

@@ -51,14 +51,19 @@ type Record struct {
 // NewRecord returns a Record that has not read the bucket yet.
 func NewRecord(b bucket.Bucket, log *slog.Logger) *Record { return &Record{b: b, log: log} }
 
-// Period returns the retention that applies to a tenant with a configured setting; 0 for no limit. Until the record has
-// been read, any tenant may have had a longer one, so only a tenant's own setting applies.
-func (r *Record) Period(tenantID string, configured Setting) time.Duration {
-	earlier := Setting{Source: Tenant}
+// Of returns the setting that applies to a tenant with a configured one. Until the record has been read, any tenant
+// may have had higher limits, so only a tenant's own setting applies.
+func (r *Record) Of(tenantID string, configured Setting) Setting {
+	earlier := Setting{Source: Tenant, Size: Size{Source: Tenant}}
 	if applied := r.applied.Load(); applied != nil {
 		earlier = applied.Of(tenantID)
 	}
-	return configured.after(earlier).Period
+	return configured.after(earlier)
+}
+
+// Period returns the retention of [Record.Of]; 0 for no limit.
+func (r *Record) Period(tenantID string, configured Setting) time.Duration {
+	return r.Of(tenantID, configured).Period
 }
 
 // Update reads the record and notes the configured settings in it, if they have changed or the last update is old.
@@ -83,7 +88,7 @@ func (r *Record) Update(ctx context.Context, now time.Time, configured Settings)
 		r.warn(configured, next)
 	}
 	r.unsaved = true
-	neverSet := stored.Shared.Source == Default && next.Shared.Source == Default
+	neverSet := !stored.Shared.isWritten() && !next.Shared.isWritten()
 	if !next.equal(stored) && (!neverSet || !maps.Equal(next.Tenants, stored.Tenants)) {
 		if err := write(ctx, r.b, ObjectName, document{version, next}); err != nil {
 			return fmt.Errorf("record the configured retention: %w", err)
@@ -124,7 +129,7 @@ func read(ctx context.Context, b bucket.Bucket, name string, log *slog.Logger) (
 	if err != nil || checksum.CheckJSON(raw) != nil || json.Unmarshal(raw, &d) != nil || d.Version != version {
 		log.Warn("the record of the retention is damaged; the default retention is not applied; "+
 			"set block_retention explicitly", "object", name)
-		return Settings{Shared: Setting{Source: ConfigFile}}, nil
+		return Settings{Shared: Setting{Source: ConfigFile, InWorker: true}}, nil
 	}
 	return d.Settings, nil
 }
@@ -132,9 +137,15 @@ func read(ctx context.Context, b bucket.Bucket, name string, log *slog.Logger) (
 // warn logs the settings that apply in place of the configured ones.
 func (r *Record) warn(configured, applied Settings) {
 	for _, id := range append([]string{"*"}, slices.Sorted(maps.Keys(applied.Tenants))...) {
-		if kept, fallback := applied.Of(id), configured.Of(id); kept != fallback {
+		kept, fallback := applied.Of(id), configured.Of(id)
+		if kept.Period != fallback.Period {
 			r.log.Warn("a retention that was set is missing from the configuration, and still applies; to change it, set "+
-				kept.Source.Key(), "tenant", id, "retention", max(kept.Period, 0), "ignored_fallback", fallback.Period)
+				kept.key(), "tenant", id, "retention", max(kept.Period, 0), "ignored_fallback", fallback.Period)
+		}
+		if kept.Size != fallback.Size {
+			r.log.Warn("a size limit that was set is missing from the configuration, and still applies; to change it, set "+
+				kept.Size.Source.key("max_stored_bytes"), "tenant", id, "bytes", kept.Size.Bytes,
+				"ignored_fallback", fallback.Size.Bytes)
 		}
 	}
 }

@@ -16,7 +16,10 @@ var (
 	quiet    = slog.New(slog.DiscardHandler)
 	now      = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 	fallback = Setting{Period: 336 * time.Hour}
-	written  = Settings{Setting{2160 * time.Hour, ConfigFile}, map[string]Setting{"audit": {8760 * time.Hour, Tenant}}}
+	written  = Settings{
+		Setting{Period: 2160 * time.Hour, Source: ConfigFile},
+		map[string]Setting{"audit": {Period: 8760 * time.Hour, Source: Tenant}},
+	}
 )
 
 func expect(t *testing.T, r *Record, tenantID string, configured Setting, want time.Duration) {
@@ -40,6 +43,8 @@ func TestGoldenFile(t *testing.T) {
 	}
 	expect(t, r, "audit", fallback, 8760*time.Hour)
 	expect(t, r, "other", fallback, 2160*time.Hour)
+	// The file does not say which section has set the retention, so it may have been overrides.defaults.
+	expect(t, r, "other", Setting{Period: time.Hour, Source: ConfigFile, InWorker: true}, 2160*time.Hour)
 }
 
 func TestNoDefaultAppliesWithoutTheRecord(t *testing.T) {
@@ -53,7 +58,7 @@ func TestNoDefaultAppliesWithoutTheRecord(t *testing.T) {
 		t.Errorf("got %v, want the error of the bucket", err)
 	}
 	expect(t, r, "other", fallback, 0)
-	expect(t, r, "audit", Setting{time.Hour, Tenant}, time.Hour)
+	expect(t, r, "audit", Setting{Period: time.Hour, Source: Tenant}, time.Hour)
 
 	b.Before = nil
 	damage := func(raw []byte) []byte { return bytes.Replace(raw, []byte("7776"), []byte("0776"), 1) }
@@ -62,7 +67,7 @@ func TestNoDefaultAppliesWithoutTheRecord(t *testing.T) {
 		t.Fatal(err)
 	}
 	expect(t, r, "other", fallback, 0)
-	expect(t, r, "other", Setting{time.Hour, ConfigFile}, time.Hour)
+	expect(t, r, "other", Setting{Period: time.Hour, Source: ConfigFile, InWorker: true}, time.Hour)
 }
 
 func TestSettingOutlastsAFailedWrite(t *testing.T) {

@@ -2,7 +2,8 @@
 //
 // An empty file or a lost ConfigMap looks like a configuration that never had the setting, and what a fallback then
 // deletes is gone for good. So backend workers note in the bucket which retention was set, and where. A shorter one
-// applies only if it is written in the same place, or in one that wins over it.
+// applies only if it is written in the same place, or in one that wins over it. The same holds for the limit on the size
+// of a tenant, which also deletes its oldest spans.
 package retention
 
 import (
@@ -21,15 +22,15 @@ const (
 	Tenant                   // in the tenant's own entry
 )
 
-// Key names the place in which a value takes effect for a source.
-func (s Source) Key() string {
+// key names the place in which a key of the section compaction takes effect for a source.
+func (s Source) key(name string) string {
 	switch s {
 	case Wildcard:
-		return `compaction.block_retention in the entry "*" of the overrides file`
+		return "compaction." + name + ` in the entry "*" of the overrides file`
 	case Tenant:
-		return "compaction.block_retention in the tenant's entry of the overrides file"
+		return "compaction." + name + " in the tenant's entry of the overrides file"
 	default:
-		return "backend_worker.compaction.block_retention"
+		return "overrides.defaults.compaction." + name
 	}
 }
 
@@ -37,16 +38,46 @@ func (s Source) Key() string {
 type Setting struct {
 	Period time.Duration `json:"nanoseconds"` // 0 or less: no limit
 	Source Source        `json:"source"`
+	// InWorker tells the two places of ConfigFile apart: the section backend_worker loses against overrides.defaults.
+	// Release 0.6.0 did not note which it was, so its records count as the higher place.
+	InWorker bool `json:"in_worker,omitempty"`
+	Size     Size `json:"size,omitzero"`
+}
+
+// Size is a limit on the bytes of a tenant, and its origin.
+type Size struct {
+	Bytes  int64  `json:"bytes"` // 0: no limit
+	Source Source `json:"source"`
+}
+
+// key names the place in which a new value replaces the retention.
+func (s Setting) key() string {
+	if s.InWorker {
+		return "backend_worker.compaction.block_retention"
+	}
+	return s.Source.key("block_retention")
+}
+
+// losesTo reports whether the retention is written in a place of lower precedence than another.
+func (s Setting) losesTo(o Setting) bool {
+	return s.Source < o.Source || (s.Source == o.Source && s.InWorker && !o.InWorker)
 }
 
 // after returns the setting that applies when s is configured and earlier has applied so far.
 func (s Setting) after(earlier Setting) Setting {
-	shortens := s.Period > 0 && (earlier.Period <= 0 || earlier.Period > s.Period)
-	if shortens && s.Source < earlier.Source {
-		return earlier
+	if isLess(s.Period, earlier.Period) && s.losesTo(earlier) {
+		s.Period, s.Source, s.InWorker = earlier.Period, earlier.Source, earlier.InWorker
+	}
+	if isLess(s.Size.Bytes, earlier.Size.Bytes) && s.Size.Source < earlier.Size.Source {
+		s.Size = earlier.Size
 	}
 	return s
 }
+
+// isLess compares two limits, of which 0 means that there is none.
+func isLess[T ~int64](a, b T) bool { return a > 0 && (b <= 0 || a < b) }
+
+func (s Setting) isWritten() bool { return s.Source != Default || s.Size.Source != Default }
 
 // Settings has the retention of every tenant.
 type Settings struct {
