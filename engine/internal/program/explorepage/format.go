@@ -59,16 +59,9 @@ func seconds(v float64) string {
 	return tracetree.FormatDuration(time.Duration(math.Round(v * float64(time.Second))))
 }
 
-// percent formats a share. Only none is 0 %, and only all is 100 %.
+// percent formats a share between 0 and 1.
 func percent(share float64) string {
-	text := strings.TrimSuffix(strconv.FormatFloat(100*share, 'f', 1, 64), ".0")
-	switch {
-	case text == "0" && share > 0:
-		text = "<0.1"
-	case text == "100" && share < 1:
-		text = ">99.9"
-	}
-	return text + "\u00a0%"
+	return strings.Replace(humanize.ShortPercent(100*share), "%", "\u00a0%", 1)
 }
 
 // rateText formats a rate per second. A low one is per hour, as rare requests are over days.
