@@ -10,6 +10,7 @@ import (
 	"github.com/ringctl/ringctl/client/internal/transport"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/humanize"
 )
 
 // drainID identifies one deactivation of a partition.
@@ -56,6 +57,8 @@ func (j *drainJudge) judgeBlocks(ctx context.Context, req DrainRequest, s *Drain
 func (j *drainJudge) checkOwners(ctx context.Context, req DrainRequest, s *DrainStatus, v *model.Snapshot) (proofs,
 	waiting []string) {
 	urls, confirmed := slices.Clone(req.OwnerURLs), len(req.OwnerURLs) > 0
+	var uploading []string
+	var most int64
 	instances, ok := v.Ring(s.ownerRing)
 	for i := 0; ok && s.builders && !s.removeFirst && i < len(s.Owners); i++ {
 		in, registered := instances.Instance(s.Owners[i])
@@ -69,10 +72,13 @@ func (j *drainJudge) checkOwners(ctx context.Context, req DrainRequest, s *Drain
 		case p.Report == nil: // an older version
 			urls, confirmed = append(urls, p.URL), true
 		case p.Report.NotUploaded > 0:
-			waiting = append(waiting, fmt.Sprintf("%s has %d bytes that are not in a block yet", in.ID, p.Report.NotUploaded))
+			uploading, most = append(uploading, in.ID), max(most, p.Report.NotUploaded)
 		default:
 			confirmed = true
 		}
+	}
+	if len(uploading) > 0 {
+		waiting = append(waiting, describeUploads(uploading, most))
 	}
 	for _, base := range urls {
 		if why := j.unflushedData(ctx, base, s); why != "" {
@@ -101,8 +107,17 @@ func (j *drainJudge) unflushedData(ctx context.Context, base string, s *DrainSta
 	case status.NotUploaded < 0:
 		return fmt.Sprintf("%s does not own partition %d", base, s.Partition)
 	case status.NotUploaded > 0:
-		return fmt.Sprintf("%s has %d bytes that are not in a block yet", base, status.NotUploaded)
+		return describeUploads([]string{base}, status.NotUploaded)
 	default:
 		return ""
 	}
+}
+
+// describeUploads sums up the owners that have data outside blocks. They hold copies of the same data, so it names the
+// largest size and not the sum.
+func describeUploads(owners []string, most int64) string {
+	if len(owners) == 1 {
+		return fmt.Sprintf("%s has %s that are not in a block yet", owners[0], humanize.Bytes(most))
+	}
+	return fmt.Sprintf("%d owners have up to %s that are not in a block yet", len(owners), humanize.Bytes(most))
 }

@@ -53,7 +53,7 @@ func (j *drainJudge) judge(ctx context.Context, req DrainRequest, s *DrainStatus
 		s.judgeOwners()
 	}
 	if unread != nil {
-		s.Steps = append(s.Steps, DrainStep{Stage: DrainViews, Text: unread.Error()})
+		s.Steps = append(s.Steps, DrainStep{Stage: DrainViews, Text: Brief(unread)})
 	}
 	if s.Safe = len(s.Blocking) == 0; !s.Safe {
 		s.Next = cmp.Or(s.Next, "check again: "+s.Blocking[0])

@@ -68,6 +68,7 @@ func (c *Client) PlanForget(ctx context.Context, req ForgetRequest) (*Plan, erro
 	if len(ids) == 0 {
 		return p, nil
 	}
+	r.excuseUnread(p, ids)
 	r.limitChecks(p, p.Pending(), req.MaxChanges)
 	checks, effect := r.quorumChecks(target, ids)
 	p.Checks, p.Effect = slices.Concat(p.Checks, checks, r.remainingEntries(target, ids)), effect
@@ -110,7 +111,7 @@ func (r *planViews) selectInstances(target *model.Ring, req ForgetRequest) ([]st
 		if _, _, found := r.NewestInstance(target.Key, id); found {
 			picked[id] = true
 		} else if !req.IgnoreMissing {
-			return nil, model.NotFound("instance", id, known)
+			return nil, r.notInRing(target, id, known)
 		}
 	}
 	if len(picked) == 0 && !req.IgnoreMissing {
@@ -119,6 +120,23 @@ func (r *planViews) selectInstances(target *model.Ring, req ForgetRequest) ([]st
 	}
 	ids := slices.Sorted(maps.Keys(picked))
 	return ids, nil
+}
+
+// notInRing returns the error for an instance that a ring lacks. If another ring has the instance, the hint names it.
+func (r *planViews) notInRing(target *model.Ring, id string, known []string) error {
+	var others []string
+	for _, v := range r.All {
+		for i := range v.Rings {
+			if _, ok := v.Rings[i].Instance(id); ok && !slices.Contains(others, v.Rings[i].Name) {
+				others = append(others, v.Rings[i].Name)
+			}
+		}
+	}
+	if len(others) == 0 {
+		return model.NotFound("instance", id, known)
+	}
+	hint := "it is in ring " + strings.Join(others, " and in ring ") + "; name that ring, or use --everywhere"
+	return model.Fail(model.CodeNotFound, "instance "+id, hint, "not found in ring %s", target.Name)
 }
 
 // forgetStep prepares the tombstone of one instance and checks that the instance is gone.

@@ -34,6 +34,7 @@ func (r *planViews) planEverywhere(req ForgetRequest) (*Plan, error) {
 			return nil, err
 		}
 	}
+	r.excuseUnread(p, ids)
 	r.limitChecks(p, len(p.processes()), req.MaxChanges)
 	p.setForgetDanger()
 	return p, nil

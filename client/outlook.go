@@ -243,7 +243,7 @@ func (s *DrainStatus) outlook(state string, unread error) (code OutlookCode, at 
 	case !s.seenAt.IsZero():
 		return OutlookQueriers, s.seenAt, ""
 	case unread != nil:
-		return OutlookUnknown, at, unread.Error()
+		return OutlookUnknown, at, Brief(unread)
 	case s.stopRefused != "":
 		return OutlookStopRefused, at, s.stopRefused
 	case !gone && s.hasRunningOwners() && !blocks.Done:

@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/ringctl/ringctl/client/internal/cluster"
@@ -66,20 +67,38 @@ func (r *planViews) commonChecks() []Check {
 	default:
 		out = append(out, Check{Name: "clock", Level: Pass, Text: describeSkew(skew)})
 	}
-	alive := r.aliveNodes()
-	switch n := len(r.Failed); {
-	case n > 0:
-		out = append(out, Check{Name: "views", Level: Warn, Text: fmt.Sprintf(
-			"%s could not be read (%s) and may restore the old state", model.Plural(n, "node"),
-			model.JoinSome(r.Failed.Names()))})
-	case alive > len(r.All):
-		out = append(out, Check{Name: "views", Level: Pass, Text: fmt.Sprintf(
-			"%d of %d nodes are read and written to; gossip informs the others", len(r.All), alive)})
-	default:
-		out = append(out, Check{Name: "views", Level: Pass,
-			Text: "all nodes read: " + model.Plural(len(r.All), "view")})
+	return append(out, r.viewsCheck(r.Failed.Names()))
+}
+
+// viewsCheck warns of the nodes that could not be read, because they keep the old entry until gossip reaches them.
+func (r *planViews) viewsCheck(unread []string) Check {
+	check := Check{Name: "views", Level: Pass, Text: "all nodes read: " + model.Plural(len(r.All), "view")}
+	switch alive := r.aliveNodes(); {
+	case len(unread) > 0:
+		check.Level, check.Text = Warn, fmt.Sprintf("%s could not be read (%s) and may restore the old state",
+			model.Plural(len(unread), "node"), model.JoinSome(unread))
+	case alive > len(r.All)+len(r.Failed):
+		check.Text = fmt.Sprintf("%d of %d nodes are read and written to; gossip informs the others", len(r.All), alive)
+	case len(r.Failed) > 0:
+		check.Text = "all other nodes read: " + model.Plural(len(r.All), "view")
 	}
-	return out
+	return check
+}
+
+// excuseUnread takes the nodes of the instances to forget out of the check of the views. They are expected to be
+// unreachable, and the check of their heartbeats says whether they may return.
+func (r *planViews) excuseUnread(p *Plan, ids []string) {
+	own := map[string]bool{}
+	for _, v := range r.All {
+		for _, n := range v.Nodes {
+			for i := range v.Rings {
+				has := func(id string) bool { return slices.Contains(n.Instances, v.Rings[i].Key+"/"+id) }
+				own[n.Name] = own[n.Name] || slices.ContainsFunc(ids, has)
+			}
+		}
+	}
+	at := slices.IndexFunc(p.Checks, func(c Check) bool { return c.Name == "views" && c.ID == "" })
+	p.Checks[at] = r.viewsCheck(slices.DeleteFunc(r.Failed.Names(), func(name string) bool { return own[name] }))
 }
 
 // storeChecks blocks changes of a ring that is not gossiped: the nodes would store them without effect.

@@ -39,6 +39,15 @@ func (u *UnreachableError) Error() string { return transport.Failures(u.Nodes).E
 // Names returns the unreachable nodes, sorted.
 func (u *UnreachableError) Names() []string { return transport.Failures(u.Nodes).Names() }
 
+// Brief describes an error in one short line. For an [UnreachableError] that is the names of the nodes, without the
+// errors of their connections.
+func Brief(err error) string {
+	if u, ok := errors.AsType[*UnreachableError](err); ok {
+		return model.JoinSome(u.Names()) + " cannot be read"
+	}
+	return err.Error()
+}
+
 // unreachable returns failures as an [UnreachableError]; nil if there are none.
 func unreachable(failed transport.Failures) error {
 	if len(failed) == 0 {

@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/humanize"
 	"github.com/ringctl/ringctl/internal/shell"
 )
 
@@ -46,8 +47,8 @@ func lostQuorum(_ *model.Snapshot, of *model.Ring, reason model.Reason, f *Findi
 	}
 	f.Fix = model.Command("explain quorum", []string{of.Name})
 	if q.Error == "" && !q.Unknown && q.Tenant == "" {
-		f.Cause = fmt.Sprintf("%.0f%% of keys have no %s quorum (replication factor %d)",
-			q.Without, q.Operation, of.ReplicationFactor)
+		f.Cause = fmt.Sprintf("%s of keys have no %s quorum (replication factor %d)",
+			humanize.WholePercent(q.Without), q.Operation, of.ReplicationFactor)
 	}
 	for _, id := range reason.Instances {
 		if i, ok := of.Instance(id); ok {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/humanize"
 )
 
 func age(i *model.Instance, v *model.Snapshot) string {
@@ -253,9 +254,12 @@ func unevenOwnership(p *diagnosis, r Rule, v *model.Snapshot, of *model.Ring) {
 			busiest = &of.Instances[n]
 		}
 	}
-	cause := fmt.Sprintf("the busiest instance owns %.2f times the mean of its zone", of.Spread.MaxOverZoneMean)
+	cause := fmt.Sprintf("the tokens of the busiest instance cover %.2f times the mean of its zone",
+		of.Spread.MaxOverZoneMean)
+	evidence := fmt.Sprintf("%s owns %s of the keys, the mean is %s", busiest.ID,
+		humanize.Percent(busiest.EffectiveOwnership), humanize.Percent(of.MeanOwnership(busiest)))
 	p.add(r, v, Finding{Ring: of.Name, Cause: cause,
-		Evidence: []string{fmt.Sprintf("%s owns %.1f%%, the mean is %.1f%%", busiest.ID, busiest.Ownership, of.Spread.Mean)}, Fix: model.Command("members", []string{of.Name}, "--tokens")})
+		Evidence: []string{evidence}, Fix: model.Command("members", []string{of.Name}, "--tokens")})
 }
 
 // tombstoneGrace covers the exchanges in which nodes drop an expired tombstone.

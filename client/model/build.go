@@ -390,6 +390,7 @@ func (s *Snapshot) fillRing(r *Ring, d *ring.Desc, p ringSettings, nodes *nodeIn
 			share[o.ID] = rounded(o.Percent)
 		}
 		r.fillOwnership(share)
+		r.fillEffectiveOwnership(built)
 		s.fillQuorums(r, built)
 		r.Copies = r.copiesOf(writable)
 	}

@@ -1,12 +1,12 @@
 package model
 
 import (
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/humanize"
 )
 
 // keySpace is the number of keys in a ring.
@@ -113,12 +113,7 @@ func CopiesText(shares []CopyShare) string {
 }
 
 // PercentText formats the share in whole percent, unless that would look like no keys or like all keys.
-func (s CopyShare) PercentText() string {
-	if s.Percent < 1 || s.Percent > 99 {
-		return percent(s.Percent)
-	}
-	return fmt.Sprintf("%.0f %%", s.Percent)
-}
+func (s CopyShare) PercentText() string { return humanize.Spaced(humanize.WholePercent(s.Percent)) }
 
 // CopyingFrom returns the running ingesters whose spans a tempod ingester has yet to copy, after the owners of keys
 // have changed. It is nil for other products.

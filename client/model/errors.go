@@ -32,6 +32,8 @@ const (
 	CodeInterrupted
 	// CodeOutput means that the result could not be written. A change may have been made.
 	CodeOutput
+	// CodePartial means that a plan has stopped after some of its changes.
+	CodePartial
 )
 
 // codeInfo describes a code.
@@ -55,6 +57,7 @@ func codes() []codeInfo {
 		CodeNotConverged: {"not-converged", 8, "changed, but not every node has the change yet"},
 		CodeInterrupted:  {"interrupted", 130, "interrupted"},
 		CodeOutput:       {"output", 9, "the output could not be written"},
+		CodePartial:      {"partly-applied", 10, "a plan stopped after some of its changes"},
 	}
 }
 

@@ -3,6 +3,7 @@ package model
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/ring"
@@ -126,15 +127,32 @@ func (r *Ring) idsWhere(f func(*Instance) bool) []string {
 func (r *Ring) down() []string      { return r.idsWhere(func(i *Instance) bool { return !i.serves }) }
 func (r *Ring) uncertain() []string { return r.idsWhere(func(i *Instance) bool { return i.uncertain }) }
 
-// withEvidence describes instances with the evidence against them, as in "ingester-0 (connection refused)".
-func (r *Ring) withEvidence(ids []string) []string {
-	out := slices.Clone(ids)
-	for n, id := range out {
+// withEvidence lists instances with the evidence against them. Instances with the same evidence share it, as in
+// "ingester-0, ingester-1 (connection refused), ingester-2 (LEAVING)". Like [JoinSome], it names only the first few.
+func (r *Ring) withEvidence(ids []string) string {
+	named := ids[:min(len(ids), mostJoined)]
+	var order []string
+	alike := map[string][]string{}
+	for _, id := range named {
+		evidence := ""
 		if i, ok := r.Instance(id); ok && i.Health != Healthy {
-			out[n] = id + " (" + i.Evidence + ")"
+			evidence = " (" + i.Evidence + ")"
 		} else if ok && i.State != "ACTIVE" {
-			out[n] = id + " (" + i.State + ")"
+			evidence = " (" + i.State + ")"
 		}
+		if alike[evidence] == nil {
+			order = append(order, evidence)
+		}
+		alike[evidence] = append(alike[evidence], id)
 	}
-	return out
+	if n := slices.Index(order, ""); n >= 0 { // last, so that the evidence against others does not seem to include them
+		order = append(slices.Delete(order, n, n+1), "")
+	}
+	for n, evidence := range order {
+		order[n] = strings.Join(alike[evidence], ", ") + evidence
+	}
+	if more := len(ids) - len(named); more > 0 {
+		return fmt.Sprintf("%s and %d more", strings.Join(order, ", "), more)
+	}
+	return strings.Join(order, ", ")
 }

@@ -46,6 +46,7 @@ func (s *Snapshot) judgePartitions(r *PartitionRing) {
 	if !r.Unused {
 		r.judgeWhole(&ps)
 	}
+	r.Write, r.Read = nil, nil
 	for i := range r.Partitions {
 		p := &r.Partitions[i]
 		writes, reads := c.owners(r, p)
@@ -67,6 +68,9 @@ func (s *Snapshot) judgePartitions(r *PartitionRing) {
 			reason.Code, reason.Instances, reason.Text = f.code, f.instances, describePartition(f, reason.Verdict == Critical)
 		}
 		p.Verdict, p.Problem, p.Code = reason.Verdict, reason.Text, reason.Code
+		if p.CanLose != nil {
+			r.Write, r.Read = withPartition(r.Write, "write", p, writes), withPartition(r.Read, "read", p, reads)
+		}
 		if p.Verdict != OK {
 			reason.Ring, reason.Partitions = r.Name, []int32{p.ID}
 			reason.Text = fmt.Sprintf("partition %d: %s", p.ID, p.Problem)
@@ -78,6 +82,27 @@ func (s *Snapshot) judgePartitions(r *PartitionRing) {
 	}
 	r.Verdict, r.Problem, r.Problems = ps.summary()
 	r.Reasons = ps.list
+}
+
+// withPartition adds a partition to the quorum of its ring, which is nil before the first one that needs owners. A
+// partition without enough owners fails the writes of its own keys, but every query.
+func withPartition(q *Quorum, operation string, p *Partition, owners ownerCount) *Quorum {
+	if owners.need == 0 {
+		return q
+	}
+	if q == nil {
+		q = &Quorum{Operation: operation, OK: true, Margin: owners.margin(), ZoneMargin: -1}
+	}
+	q.Ranges, q.Margin = q.Ranges+1, min(q.Margin, owners.margin())
+	if owners.margin() >= 0 {
+		return q
+	}
+	q.Unknown = (q.OK || q.Unknown) && p.Verdict == Unknown
+	q.OK, q.RangesWithout, q.Without = false, q.RangesWithout+1, min(rounded(q.Without+p.Traffic), 100)
+	if operation == "read" {
+		q.Without = 100
+	}
+	return q
 }
 
 // judgeWhole adds the problems that concern all partitions.

@@ -14,18 +14,18 @@ import (
 
 // describe returns the text for a present failure of the ring.
 func (r *Ring) describe(f *failure, certain bool) string {
-	blocking := JoinSome(r.withEvidence(f.instances))
+	blocking := r.withEvidence(f.instances)
 	switch {
 	case f.code == ReasonNoInstance && len(r.Instances) == 0:
 		return "the ring is empty"
 	case f.code == ReasonNoInstance && !certain:
-		return "no instance is known to be healthy: " + JoinSome(r.withEvidence(r.uncertain()))
+		return "no instance is known to be healthy: " + r.withEvidence(r.uncertain())
 	case f.code == ReasonNoInstance:
 		return fmt.Sprintf("all %s unhealthy: %s", Plural(len(r.Instances), "instance"), blocking)
 	case f.code == ReasonElected:
 		return "no other instance takes over from the elected ones until they are forgotten: " + blocking
 	case !certain && len(r.uncertain()) > 0:
-		return fmt.Sprintf("the %s quorum depends on %s", f.quorum.Operation, JoinSome(r.withEvidence(r.uncertain())))
+		return fmt.Sprintf("the %s quorum depends on %s", f.quorum.Operation, r.withEvidence(r.uncertain()))
 	case !certain:
 		return fmt.Sprintf("the %s quorum depends on settings that could not be read or differ; pass --rf and --zone-aware",
 			f.quorum.Operation)
@@ -39,7 +39,7 @@ func (r *Ring) describe(f *failure, certain bool) string {
 // lacking names the instances without which a quorum is lost, or says that the ring is too small.
 func (r *Ring) lacking(f *failure) string {
 	if len(f.instances) > 0 {
-		return JoinSome(r.withEvidence(f.instances))
+		return r.withEvidence(f.instances)
 	}
 	return fmt.Sprintf("too few instances or zones for replication factor %d", r.ReplicationFactor)
 }
@@ -99,7 +99,7 @@ func (j *judge) predict(a attempt, f *failure) string {
 		return "no healthy instance would remain"
 	case ReasonElected:
 		return fmt.Sprintf("no elected instance would remain, and after a crash no other takes over from %s",
-			JoinSome(r.withEvidence(f.instances)))
+			r.withEvidence(f.instances))
 	case ReasonMissingCopies:
 		var absent []string
 		for _, a := range j.absent {
@@ -134,7 +134,7 @@ func (j *judge) predictQuorum(a attempt, f *failure) string {
 		return fmt.Sprintf("writes of %s of keys would fail with %s LEAVING or JOINING, because that enlarges the quorum: %s",
 			percent(q.Without), JoinSome(a.suspects), r.extensionRemedy())
 	case before != nil && before.Unknown && len(r.uncertain()) > 0:
-		return fmt.Sprintf("the %s quorum already depends on %s", q.Operation, JoinSome(r.withEvidence(r.uncertain())))
+		return fmt.Sprintf("the %s quorum already depends on %s", q.Operation, r.withEvidence(r.uncertain()))
 	case before != nil && !before.OK:
 		return fmt.Sprintf("the ring already has no %s quorum: %s", q.Operation, r.lacking(f))
 	case f.code == ReasonReadQuorum:

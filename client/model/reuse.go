@@ -117,8 +117,9 @@ func (r *Ring) sameHealth(old *Ring) bool {
 func (r *Ring) copyPlacement(old *Ring) {
 	for i := range r.Instances {
 		r.Instances[i].Ownership = old.Instances[i].Ownership
+		r.Instances[i].EffectiveOwnership = old.Instances[i].EffectiveOwnership
 	}
-	r.Hash, r.Zones, r.Spread = old.Hash, old.Zones, old.Spread
+	r.Hash, r.Zones, r.Spread, r.EffectiveSpread = old.Hash, old.Zones, old.Spread, old.EffectiveSpread
 	r.Write, r.Read, r.DuplicateTokens, r.Elected = old.Write, old.Read, old.DuplicateTokens, old.Elected
 	r.failures, r.Copies = old.failures, old.Copies
 }

@@ -195,8 +195,9 @@ type Ring struct {
 	HealthyCount int `json:"healthy"`
 	// Tokens is the number of tokens of all instances.
 	Tokens int `json:"tokens"`
-	// Spread describes how evenly keys are distributed.
-	Spread Spread `json:"ownership"`
+	// Spread describes how evenly tokens divide each zone. EffectiveSpread describes the effective ownership.
+	Spread          Spread `json:"ownership"`
+	EffectiveSpread Spread `json:"effectiveOwnership,omitzero"`
 	// Write and Read are the quorums; nil for rings without tokens.
 	Write *Quorum `json:"write,omitempty"`
 	Read  *Quorum `json:"read,omitempty"`
@@ -252,8 +253,11 @@ type Instance struct {
 	// Tokens is the number of tokens; TokenValues are the sorted tokens, which JSON omits.
 	Tokens      int      `json:"tokens"`
 	TokenValues []uint32 `json:"-"`
-	// Ownership is the share of its zone's keys in percent.
+	// Ownership is the share of the key space that its tokens cover among the tokens of its zone, in percent.
 	Ownership float64 `json:"ownershipPercent"`
+	// EffectiveOwnership is the share of all keys of which it holds a copy, in percent. This is what tables, screens
+	// and pages call ownership. The shares of a ring add up to 100 % for each copy.
+	EffectiveOwnership float64 `json:"effectiveOwnershipPercent"`
 	// Registered is the time it joined; the zero time if unknown.
 	Registered time.Time `json:"registered"`
 	ReadOnly   bool      `json:"readOnly,omitempty"`
@@ -292,6 +296,8 @@ type Zone struct {
 	Healthy   int    `json:"healthy"`
 	Tokens    int    `json:"tokens"`
 	Spread    Spread `json:"ownership"`
+	// EffectiveSpread describes the effective ownership of its instances.
+	EffectiveSpread Spread `json:"effectiveOwnership,omitzero"`
 }
 
 // Spread describes how evenly keys are distributed, in percent of the zone's keys.
@@ -374,6 +380,10 @@ type PartitionRing struct {
 	Problems []string `json:"problems,omitempty"`
 	// Reasons are the Problems with their codes.
 	Reasons []Reason `json:"reasons,omitempty"`
+	// Write and Read have the margin of the partition that can lose the fewest owners. They are nil if no such request
+	// needs an owner, as for writes that go to Kafka.
+	Write *Quorum `json:"write,omitempty"`
+	Read  *Quorum `json:"read,omitempty"`
 
 	partitionRules
 }

@@ -66,27 +66,8 @@ func (q *Quorum) Summary() string {
 	}
 }
 
-// round formats a duration with at most two units.
-func round(d time.Duration) string {
-	switch {
-	case d >= 48*time.Hour:
-		return fmt.Sprintf("%dd%dh", d/(24*time.Hour), d%(24*time.Hour)/time.Hour)
-	case d >= time.Hour:
-		return fmt.Sprintf("%dh%dm", d/time.Hour, d%time.Hour/time.Minute)
-	case d >= time.Minute:
-		return fmt.Sprintf("%dm%ds", d/time.Minute, d%time.Minute/time.Second)
-	default:
-		return fmt.Sprintf("%ds", d/time.Second)
-	}
-}
-
 // FormatAge formats a duration for display: 42s, 3m10s, 5h2m, 9d4h; negative ones start with "-".
-func FormatAge(d time.Duration) string {
-	if d < 0 {
-		return "-" + round(-d)
-	}
-	return round(d)
-}
+func FormatAge(d time.Duration) string { return humanize.Age(d) }
 
 // Decode creates a snapshot without judging it, which is enough to find entries.
 func Decode(v *gossip.View, o Options) *Snapshot {

@@ -140,11 +140,11 @@ func (r *Ring) judgeHealth(ps *problems) {
 	if !slices.ContainsFunc(r.failures, func(f Reason) bool { return f.Code == ReasonNoInstance }) {
 		all := Plural(len(r.Instances), "instance")
 		if ids := with(Unhealthy); len(ids) > 0 {
-			ps.add(ReasonUnhealthy, Warning, ids, "%d of %s unhealthy: %s", len(ids), all, JoinSome(r.withEvidence(ids)))
+			ps.add(ReasonUnhealthy, Warning, ids, "%d of %s unhealthy: %s", len(ids), all, r.withEvidence(ids))
 		}
 		if ids := with(HealthUnknown); len(ids) > 0 {
 			ps.add(ReasonHealthUnknown, Warning, ids, "the health of %d of %s is unknown: %s",
-				len(ids), all, JoinSome(r.withEvidence(ids)))
+				len(ids), all, r.withEvidence(ids))
 		}
 	}
 	if ids := with(Future); len(ids) > 0 {
@@ -176,19 +176,11 @@ func assumed(yes bool) string {
 // background describes the effect of an outage of the ring if that fails no request; otherwise it is "".
 func (r *Ring) background() string { return r.spec().Background }
 
-// JoinSome joins at most four names.
-func JoinSome(names []string) string { return humanize.List(names, 4) }
+// mostJoined is the number of names that a message lists.
+const mostJoined = 4
 
-// percent formats a share so that only 0 looks like nothing and only 100 looks like everything.
-func percent(p float64) string {
-	switch {
-	case p > 0 && p < 0.1:
-		return "<0.1 %"
-	case p > 99.9 && p < 100:
-		return ">99.9 %"
-	case p == float64(int(p)) || p >= 100:
-		return fmt.Sprintf("%.0f %%", min(p, 100))
-	default:
-		return fmt.Sprintf("%.1f %%", p)
-	}
-}
+// JoinSome joins at most four names.
+func JoinSome(names []string) string { return humanize.List(names, mostJoined) }
+
+// percent formats a share for a sentence.
+func percent(p float64) string { return humanize.Spaced(humanize.ShortPercent(p)) }

@@ -54,6 +54,8 @@ type Outcome struct {
 	Write             *Quorum `json:"write,omitempty"`
 	Read              *Quorum `json:"read,omitempty"`
 	Spread            Spread  `json:"ownership"`
+	// EffectiveSpread describes the shares of all keys of which the instances hold a copy.
+	EffectiveSpread Spread `json:"effectiveOwnership,omitzero"`
 }
 
 // Load is the share of one instance before and after the change.
@@ -62,6 +64,9 @@ type Load struct {
 	Zone   string  `json:"zone,omitempty"`
 	Before float64 `json:"beforePercent"`
 	After  float64 `json:"afterPercent"`
+	// EffectiveBefore and EffectiveAfter are its shares of all keys, see [Instance].EffectiveOwnership.
+	EffectiveBefore float64 `json:"effectiveBeforePercent"`
+	EffectiveAfter  float64 `json:"effectiveAfterPercent"`
 }
 
 // LostPartition is a partition on which requests fail.
@@ -91,9 +96,15 @@ func (s *Snapshot) Simulate(w WhatIf) (*Simulation, error) {
 	sim := &Simulation{Ring: r.Name, Key: r.Key, Before: s.outcome(before), After: s.outcome(after),
 		OK: j.OK(), Reasons: j.Reasons, Limits: j.Limits}
 	sim.Before.Write, sim.Before.Read, sim.After.Write, sim.After.Read = r.Write, r.Read, j.Write, j.Read
+	heldBefore, heldAfter := holdingsOf(r.placing(before)), holdingsOf(r.placing(after))
+	sim.Before.EffectiveSpread, sim.After.EffectiveSpread = heldBefore.spread, heldAfter.spread
 	if before.TokenCount() > 0 && (len(w.Remove) > 0 || w.Add > 0 || w.ReplicationFactor > 0 || w.Tokens > 0) {
 		sim.Moved = ring.MovedKeys(before.Writable(), after.Writable()).Replicas * 100
 		sim.Loads = loads(before, after)
+		for n := range sim.Loads {
+			l := &sim.Loads[n]
+			l.EffectiveBefore, l.EffectiveAfter = heldBefore.byID[l.ID], heldAfter.byID[l.ID]
+		}
 	}
 	s.simulateShards(r, w, before, after, sim)
 	sim.LostPartitions = s.lostPartitions(j.Reasons)

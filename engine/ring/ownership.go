@@ -55,6 +55,23 @@ func (r *Ring) Ownership() []Owner {
 	return owners
 }
 
+// Holdings returns, for each of [Ring.Instances], the number of keys of which it holds a copy. Unlike
+// [Ring.Ownership], it follows the replication factor and the zone awareness. The state of an instance does not matter.
+func (r *Ring) Holdings() []uint64 {
+	keys, points := make([]uint64, len(r.instances)), r.topo.index.points
+	var room [smallWalk]uint32
+	for n, p := range points {
+		width := uint64(p.token() - points[(n+len(points)-1)%len(points)].token())
+		if len(points) == 1 {
+			width = uint64(keySpace)
+		}
+		for _, o := range r.walk(n, Reporting, r.cfg.ReplicationFactor, math.MaxInt, room[:0]) {
+			keys[o] += width
+		}
+	}
+	return keys
+}
+
 const keySpace = int64(1) << 32
 
 // Percent returns a number of keys in percent of all, calculated like

@@ -36,10 +36,13 @@ func BuildRing(d *ring.Desc, o RingOptions, now time.Time) Ring {
 		ReplicationFactor: r.Config().ReplicationFactor, ZoneAware: r.Config().ZoneAwareness,
 		States: map[string]int{}, Zones: []Zone{}, Instances: []Instance{},
 	}
-	owners := r.Ownership()
+	owners, held := r.Ownership(), map[string]uint64{}
+	for n, keys := range r.Writable().Holdings() {
+		held[r.Writable().Instances()[n].ID] = keys
+	}
 	for n, inst := range r.Instances() {
 		i := buildInstance(inst, o, now)
-		i.Ownership = owners[n].Percent
+		i.Ownership, i.EffectiveOwnership = owners[n].Percent, 100*float64(held[inst.ID])/(1<<32)
 		v.Instances = append(v.Instances, i)
 		v.States[i.State]++
 		v.Tokens += i.NumTokens

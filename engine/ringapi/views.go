@@ -79,7 +79,9 @@ type Instance struct {
 	// ReadOnlyUpdated is the zero time if it never changed.
 	ReadOnlyUpdated time.Time `json:"readOnlyUpdated"`
 	NumTokens       int       `json:"numTokens"`
-	// Ownership is the share of the keys within the zone, in percent.
+	// EffectiveOwnership is the share of all keys of which it holds a copy, in percent.
+	EffectiveOwnership float64 `json:"effectiveOwnershipPercent"`
+	// Ownership is the share of the key space that its tokens cover within the zone, in percent.
 	Ownership float64           `json:"ownershipPercent"`
 	Versions  map[uint64]uint64 `json:"versions,omitempty"`
 	// Tokens is only set for ?tokens=true.

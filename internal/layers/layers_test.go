@@ -153,9 +153,9 @@ var layers = map[string]string{
 	"engine/frontend":                                   frontendImports,
 	"engine/frontend/tempopb":                           "", // Tempo's messages
 	"engine/backendworker":                              workerImports,
-	"engine/ringadmin":                                  domain + transport + " engine/durable", // the audit file
-	"engine/internal/domain/tracediff":                  "engine/trace engine/traceql",          // compares two traces
-	"engine/internal/components/tracepart":              "engine/recent" + domain,               // filters and prunes one trace
+	"engine/ringadmin":                                  ringadminImports,
+	"engine/internal/domain/tracediff":                  "engine/trace engine/traceql", // compares two traces
+	"engine/internal/components/tracepart":              "engine/recent" + domain,      // filters and prunes one trace
 	"engine/internal/components/traceadmin":             "engine/internal/storage/tracemarks engine/internal/components/traceadmin/redactionpb internal/traceapi engine/peer/peerpb" + domain,
 	"engine/internal/components/traceadmin/redactionpb": "", // Tempo's messages
 	"engine/internal/storage/cleanupload":               "engine/trace engine/columnar engine/bucket/local" + storage,
@@ -228,6 +228,8 @@ var layers = map[string]string{
 
 	"internal/load/loadtest": "client/model engine/gossip engine/ring engine/ringapi internal/load",
 
+	"internal/tracks": "client/model engine/ring internal/humanize", // the picture of a ring, for screens and pages
+
 	// client and dashboard
 	"client/model":                "internal/product internal/humanize engine/naming engine/trace engine/ring engine/partition engine/gossip internal/shell engine/ringapi", // judges what a node knows
 	"client":                      "internal/product internal/clock internal/lease client/model engine/ring engine/partition engine/ringapi engine/gossip" + clientParts,
@@ -255,9 +257,9 @@ var layers = map[string]string{
 	"client/clienttest/trials": "client client/model engine/gossip engine/kv/gossipkv engine/ring", // can-stop on real processes
 	"client/doctor":            doctorImports,
 	"client/history":           "client/model client engine/ring engine/partition engine/gossip",
-	"tui/viewmodel":            "client/model client client/doctor internal/load tui/widget" + domain, // what is shown
+	"tui/viewmodel":            "client/model client client/doctor internal/load internal/tracks tui/widget" + domain,
 	"tui/screen": "internal/explore internal/traceclient internal/tracetree internal/humanize client/model client" +
-		" internal/shell internal/load client/doctor tui/viewmodel tui/widget" + domain, // how it is shown
+		" internal/shell internal/load internal/tracks client/doctor tui/viewmodel tui/widget" + domain, // how it is shown
 	"tui/widget":   domain,
 	"tui/terminal": "internal/clock", // a real terminal, for tests
 	"tui/pictures": "tui/terminal",
@@ -290,6 +292,9 @@ const (
 
 	// diskSpace is for the packages that stop writing before a disk is full.
 	diskSpace = " engine/internal/storage/diskspace"
+
+	// The pages have an audit file, and show the judgement of ringctl.
+	ringadminImports = domain + transport + " engine/durable client client/model internal/humanize internal/tracks"
 
 	receiverImports = "engine/auth engine/connlimit engine/internal/support/awsauth engine/metric engine/panics" +
 		" engine/receiver/translator engine/spanlog engine/ringapi engine/internal/support/outcomes" + domain
@@ -328,11 +333,11 @@ const (
 const (
 	clientBase = " internal/clock internal/product internal/humanize engine/naming engine/gossip engine/ringapi client/model client/internal/transport"
 
-	doctorImports = "internal/product internal/shell internal/load client/model client engine/ring engine/partition" +
+	doctorImports = "internal/humanize internal/product internal/shell internal/load client/model client engine/ring engine/partition" +
 		" engine/ringapi engine/gossip"
 	clientParts = " client/internal/transport client/internal/source client/internal/leases client/internal/probe" +
 		" client/internal/topic client/internal/cluster client/internal/watch client/internal/jobs internal/stop" +
-		" internal/load"
+		" internal/load internal/humanize"
 )
 
 // Summaries answer queries for the blocks of an hour, and lie in their folders. So these packages may import them too.

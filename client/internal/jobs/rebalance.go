@@ -71,5 +71,5 @@ func (b *Rebalance) move(ctx context.Context, run *Run, r *cluster.Views, curren
 	})
 }
 
-// DescribeShare describes a number of keys.
-func DescribeShare(keys uint64) string { return fmt.Sprintf("owns %.2f%%", ring.Percent(keys)) }
+// DescribeShare describes the keys that the tokens of an instance cover, which is not its ownership of all copies.
+func DescribeShare(keys uint64) string { return fmt.Sprintf("tokens cover %.2f%%", ring.Percent(keys)) }
