@@ -51,5 +51,16 @@ func environment() command.Env {
 	return command.Env{
 		Args: os.Args[1:], Plugin: strings.HasPrefix(filepath.Base(os.Args[0]), "kubectl-"), Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr, Getenv: os.Getenv, Now: time.Now,
 		StdinTerminal: terminal(os.Stdin), StdoutTerminal: terminal(os.Stdout), StderrTerminal: terminal(os.Stderr),
+		Width: terminalWidth,
 	}
+}
+
+// terminalWidth returns the width of the terminal behind standard output or standard error; 0 if there is none.
+func terminalWidth() int {
+	for _, f := range []*os.File{os.Stdout, os.Stderr} {
+		if width, _, err := term.GetSize(int(f.Fd())); err == nil {
+			return width
+		}
+	}
+	return 0
 }

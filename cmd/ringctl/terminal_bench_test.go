@@ -126,7 +126,7 @@ func BenchmarkTop(b *testing.B) {
 				args = append(args, "--advertise", "127.0.0.1:0")
 			}
 			u := openTerminal(b, terminal.Config{Args: args, Width: 200, Height: 60})
-			u.see("ingester ━━━━━━━ 1,000/1,000", "livestore-partitions ━━━━━━━ 1,000/1,000")
+			u.see("1,000/1,000", "livestore-partitions", "Copies in ingester")
 			first := time.Since(began)
 			for b.Loop() {
 				measureKeys(u)

@@ -148,7 +148,7 @@ func TestDemoInTerminal(t *testing.T) {
 	ringctl, tempod := programs(t)
 	tmp := t.TempDir()
 	u := openTerminal(t, terminal.Config{Env: []string{"TMPDIR=" + tmp}, Args: []string{ringctl, "demo"}})
-	u.see(demoWorks, "ingester ━━━━━━━━━ 9/9", "livestore-partitions ━━━━━━━━━ 2/2", "all 19 views agree")
+	u.see(demoWorks, "ingester 9/9", "livestore-partitions 6/6 owners", "all 19 views agree")
 	members, err := terminal.Processes(t.Context(), tempod)
 	if err != nil {
 		t.Fatal(err)
@@ -161,7 +161,7 @@ func TestDemoInTerminal(t *testing.T) {
 		t.Fatalf("kill %v: %v", members[i], err)
 	}
 	u.see("▲ WARNING ingester", "ingester-b-1 is down; writes and queries work")
-	u.press([]string{"2", "j", "j", "j", "j"}, "▸ ingester-b-1 b ACTIVE ✗ unhealthy")
+	u.press([]string{"2", "j", "j", "j", "j"}, "▸✗ ingester-b-1 b ACTIVE ✗ unhealthy")
 	u.confirm("X", "yes")
 	if screen := u.see("8 instances, timeout"); strings.Contains(screen, "ingester-b-1") {
 		t.Errorf("the instance is still there:\n%s", screen)
@@ -242,10 +242,10 @@ func TestDemoKeysInTerminal(t *testing.T) {
 	// This comes first, because results are partial while new ingesters copy spans.
 	u.press([]string{"8"}, "in payment takes")
 	u.press([]string{"x"}, `resource.service.version = "2.4.0"`)
-	u.press([]string{"2", "K"}, "▸ ingester-a-0 a ACTIVE ✗ unhealthy", "R restarts it", "✗ 1 instance not healthy",
+	u.press([]string{"2", "K"}, "▸✗ ingester-a-0 a ACTIVE ✗ unhealthy", "R restarts it", "✗ 1 instance not healthy",
 		"67 % of keys have three healthy copies, 33 % have two")
 	u.press([]string{"R"}, "▸ ingester-a-0 a ACTIVE ✓ healthy", "✓ OK")
-	u.press([]string{"j", "P"}, "▸ ingester-a-1", "▲ WARNING")
+	u.press([]string{"j", "P"}, "ingester-a-1", "▲ WARNING")
 	u.press([]string{"P"}, "▸ ingester-a-1 a ACTIVE ✓ healthy", "✓ OK")
 	u.press([]string{"+"}, "ingester-a-3 a ACTIVE ✓ healthy")
 	u.press([]string{"D"}, "drain ingester-a-1", "Enter to confirm")

@@ -46,7 +46,8 @@ lease can be taken, the exit code is 5.
 
 Your own lease also blocks your next call for the same instances. To extend the lease instead, add --renew. The
 lease then gets the new duration, and remains even if the stop is refused.`,
-		Example: "  ringctl can-stop ingester-0\n  ringctl can-stop --ring ingester --zone zone-a\n  ringctl can-stop --ring ingester --zone zone-a --max 5 -o json\n" +
+		Example: "  ringctl can-stop ingester-0\n  ringctl can-stop --zone zone-a\n" +
+			"  ringctl can-stop --ring ingester --zone zone-a --max 5 -o json\n" +
 			"  ringctl can-stop ingester-0 --hold 10m --reason upgrade\n" +
 			"  ringctl can-stop ingester-0 --hold 10m --renew --holder job-17\n  ringctl can-stop ingester-0 --release",
 		ValidArgsFunction: f.completeMembers,
@@ -56,7 +57,7 @@ lease then gets the new duration, and remains even if the stop is refused.`,
 		},
 	}
 	c.Flags().StringVar(&o.Ring, "ring", "", "check only this `ring` (default: every ring with one of the instances)")
-	c.Flags().StringSliceVar(&o.Zones, "zone", nil, "all instances in these `zones`")
+	c.Flags().StringSliceVar(&o.Zones, "zone", nil, "all instances in these `zones`, of every ring unless one is named")
 	c.Flags().IntVar(&o.Max, "max", 0, "stop at most this many instances together")
 	addStrictFlag(c, &o.Strict)
 	c.Flags().DurationVar(&o.lease.Duration, "hold", 0, "if the stop is allowed, hold a lease for this long")
@@ -83,7 +84,7 @@ func addStrictFlag(c *cobra.Command, strict *bool) {
 func (o *canStopOptions) run(ctx context.Context, args []string) error {
 	switch {
 	case len(args) == 0 && len(o.Zones) == 0:
-		return usageError("missing instances: name them, or use --ring and --zone")
+		return usageError("missing instances: name them, or use --zone")
 	case o.Max < 0:
 		return usageError("invalid --max %d: use a number of instances", o.Max)
 	}
@@ -154,7 +155,9 @@ func (o *canStopOptions) resolveNames(ctx context.Context, args []string) error 
 	case len(words) == 0 && len(o.Zones) == 0:
 		return usageError("%s is a ring; name instances after it, or use --zone", ring)
 	case len(o.Zones) > 0 && ring == "" && len(names.view.Rings) != 1:
-		return usageError("--zone requires --ring")
+		if words, err = o.withZones(names, words); err != nil {
+			return err
+		}
 	case len(o.Zones) > 0:
 		o.Ring = ring
 	}
@@ -172,6 +175,25 @@ func (o *canStopOptions) resolveNames(ctx context.Context, args []string) error 
 		}
 	}
 	return nil
+}
+
+// withZones replaces the zones of the request by their instances in all rings, as when a whole zone is stopped.
+func (o *canStopOptions) withZones(names namer, words []string) ([]string, error) {
+	for _, name := range o.Zones {
+		zone, known := resolve.Zone(names.view, "", name)
+		if !known {
+			return nil, names.view.NotFound("zone", name, resolve.ZoneNames(names.view, ""))
+		}
+		for _, r := range names.view.Rings {
+			for _, i := range r.Instances {
+				if i.Zone == zone {
+					words = append(words, i.ID)
+				}
+			}
+		}
+	}
+	o.Zones = nil
+	return words, nil
 }
 
 // decide checks the request, and takes a lease with --hold.

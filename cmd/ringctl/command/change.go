@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -73,7 +74,8 @@ func (o *changeOptions) carryOut(ctx context.Context, cl *client.Client, p *clie
 	if printErr := o.out.print(resultDocument(res)); printErr != nil {
 		return res, printErr
 	}
-	if len(p.Unread) > 0 && o.out.format.ForPeople() {
+	missed := func(c client.Check) bool { return c.Name == "views" && c.Level == client.Warn }
+	if len(p.Unread) > 0 && slices.ContainsFunc(p.Checks, missed) && o.out.format.ForPeople() {
 		o.out.message("unreachable, so gossip has to deliver the change to them: %s (verify with ringctl views)", strings.Join(p.Unread, ", "))
 	}
 	return res, err

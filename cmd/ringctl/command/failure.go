@@ -58,9 +58,9 @@ func (p *printer) exitCode(ctx context.Context, err error) int {
 		prefix = "refused:"
 	default:
 	}
-	fmt.Fprintln(p.env.Stderr, render.Paint(p.colorStderr(), render.Bad, prefix)+" "+render.Clean(message))
+	p.toStderr(render.Paint(p.colorStderr(), render.Bad, prefix) + " " + render.Clean(message))
 	if hint != "" {
-		fmt.Fprintln(p.env.Stderr, "hint: "+render.Clean(hint))
+		p.toStderr("hint: " + render.Clean(hint))
 	}
 	return code.Exit()
 }

@@ -101,7 +101,7 @@ func TestEveryFlagHasATopic(t *testing.T) {
 // TestExitCodes checks the documented exit codes.
 func TestExitCodes(t *testing.T) {
 	want := "ok 0, no 1, usage 2, no-view 3, not-found 4, refused 5, confirmation-needed 6, timeout 7, not-converged 8, interrupted 130"
-	want += ", output 9"
+	want += ", output 9, partly-applied 10"
 	var got []string
 	for _, c := range model.Codes() {
 		got = append(got, fmt.Sprintf("%s %d", c, c.Exit()))

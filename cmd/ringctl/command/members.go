@@ -107,8 +107,10 @@ and failed connections. With --gossip, list the nodes of the gossip cluster inst
 A line below the table states the replication factor, and what share of the keys has how many healthy copies. -o
 wide shows the same for each instance, and counts its peers: the instances that store some of the same keys.
 
---tokens shows how the keys of one ring are distributed. Each zone holds one replica, so the shares of a zone add up to 100 %.
-RELATIVE compares a share with the mean of its zone: 1.20x is a fifth more than average.
+OWNS is the share of all keys of which an instance holds a copy. With three copies, the shares add up to 300 %.
+
+--tokens shows how evenly the keys of one ring are distributed. RELATIVE compares a share with the mean, which in a
+zone-aware ring is the mean of the zone: 1.20x is a fifth more than average.
 
 --tenant lists the instances that receive the writes of a tenant: its shuffle shard. If no distributor reports the
 shard size, pass --shard-size.

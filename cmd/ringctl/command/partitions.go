@@ -15,6 +15,7 @@ import (
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
 	"github.com/ringctl/ringctl/internal/load"
 	"github.com/ringctl/ringctl/internal/resolve"
+	"github.com/ringctl/ringctl/internal/shell"
 )
 
 // partitionsOptions are the flags of ringctl partitions.
@@ -44,6 +45,7 @@ wait on purpose to build larger blocks.
 tempod reports these values itself. For Tempo, ringctl reads them from the brokers named in Tempo's configuration or
 in --kafka-config. If that fails, it uses the metrics of the consumers. Partitions that are not in the ring are
 listed only while they have records that are not in a block yet.`,
+		Args:              ringOrHint,
 		Example:           "  ringctl partitions\n  ringctl partitions livestore-partitions -o wide\n  ringctl partitions --owners\n  ringctl partitions --lag",
 		ValidArgsFunction: f.completePartitionRings,
 		RunE:              func(c *cobra.Command, args []string) error { return o.run(c.Context(), args) },
@@ -57,6 +59,16 @@ listed only while they have records that are not in a block yet.`,
 	c.MarkFlagsMutuallyExclusive("watch", "lag")
 	return withRules(c, requires("join observe interval", "watch"), requires("advertise", "join"),
 		requires("window", "load"), unusedWith("load", "owners lag"), warn(unusedWith("kafka-config", "owners")))
+}
+
+// ringOrHint points to the command "partition" if the arguments start with one of its subcommands.
+func ringOrHint(c *cobra.Command, args []string) error {
+	meant := append([]string{"partition"}, args...)
+	if sub, _, err := c.Root().Find(meant); err == nil && sub.Name() != "partition" {
+		return model.Fail(model.CodeUsage, "", "did you mean "+shell.Join(append([]string{"ringctl"}, meant...)...)+"?",
+			"partitions only lists partitions, and has no subcommand %q", args[0])
+	}
+	return matchUsage(c, args)
 }
 
 func (o *partitionsOptions) run(ctx context.Context, args []string) error {

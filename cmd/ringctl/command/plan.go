@@ -9,8 +9,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"path/filepath"
-	"strconv"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -43,6 +42,10 @@ type plannedChange struct {
 	Before      string `json:"before,omitempty"`
 	After       string `json:"after,omitempty"`
 	Fingerprint string `json:"fingerprint,omitempty"`
+
+	// follows is true if an earlier change of the plan is about the same entry. The entry then has the time at which
+	// that change is made, so no fingerprint can match it. The fingerprint of the first change protects both.
+	follows bool
 }
 
 const (
@@ -128,7 +131,45 @@ func (s *plannedChange) plan(ctx context.Context, cl *client.Client, after *clie
 		})
 	case client.Drain, client.DrainInstance, client.UndoDrain, client.Rebalance: // take long, so they cannot be planned ahead
 	}
-	return nil, usageError("unknown action %q: use %s", s.Action, strings.Join(plannableActions(), ", "))
+	return nil, unknownAction(s.Action)
+}
+
+func unknownAction(a client.Action) error {
+	return usageError("unknown action %q: use %s", a, strings.Join(plannableActions(), ", "))
+}
+
+// checkEntry refuses a change whose entry is no longer the one that was planned.
+func (s *plannedChange) checkEntry(p *client.Plan) error {
+	if step := &p.Steps[0]; s.Fingerprint != "" && !s.follows && !step.Skip && step.Fingerprint != s.Fingerprint {
+		return model.Fail(model.CodeRefused, string(s.Action)+" "+s.ID, "plan it again with ringctl plan create",
+			"the entry has changed since it was planned: it was %q, now it is %q", s.Before, step.Before)
+	}
+	return nil
+}
+
+// rehearsal checks the changes of a plan in order, each as if the earlier ones had been made. It changes nothing.
+type rehearsal struct {
+	client  *client.Client
+	last    *client.Plan
+	entries []planEntry
+}
+
+// planEntry identifies an instance, a partition or an owner.
+type planEntry struct {
+	key, id string
+	owner   bool
+}
+
+// next checks one more change. The caller decides whether the checks of the result allow it.
+func (r *rehearsal) next(ctx context.Context, s *plannedChange) (*client.Plan, error) {
+	p, err := s.plan(ctx, r.client, r.last)
+	if err != nil {
+		return nil, err
+	}
+	entry := planEntry{p.Key, p.Steps[0].ID, s.Action == client.RemoveOwner}
+	s.follows = slices.Contains(r.entries, entry)
+	r.last, r.entries = p, append(r.entries, entry)
+	return p, s.checkEntry(p)
 }
 
 func plannableActions() []string {
@@ -161,8 +202,9 @@ func newPlanCreateCommand(f *factory) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "create ACTION [RING] ID...",
 		Short: "Check a change and add it to a plan file",
-		Long: `Check a change and append it to a plan file. Nothing is changed. Actions: forget, activate, deactivate, lock, unlock,
-remove-partition, remove-owner.`,
+		Long: `Check a change and append it to a plan file. Nothing is changed. The check assumes that the
+earlier changes of the file have been made. Actions: forget, activate, deactivate, lock, unlock, remove-partition,
+remove-owner.`,
 		Example: "  ringctl plan create forget ingester ingester-3 --file night.plan\n  ringctl plan create deactivate livestore-partitions 3 --lock --file night.plan",
 		RunE:    func(c *cobra.Command, args []string) error { return o.run(c.Context(), args[0], args[1:]) },
 		ValidArgsFunction: func(c *cobra.Command, args []string, partial string) ([]string, cobra.ShellCompDirective) {
@@ -201,6 +243,9 @@ func (o *planCreateOptions) run(ctx context.Context, action string, words []stri
 	if a := client.Action(action); o.lock && a != client.Activate && a != client.Deactivate {
 		return usageError("--lock applies only to activate and deactivate")
 	}
+	if !slices.Contains(plannableActions(), action) {
+		return unknownAction(client.Action(action))
+	}
 	cl, names, err := o.clientAndNames(ctx)
 	if err != nil {
 		return err
@@ -216,9 +261,15 @@ func (o *planCreateOptions) run(ctx context.Context, action string, words []stri
 	if err != nil {
 		return err
 	}
+	r := rehearsal{client: cl}
+	for i := range f.Changes {
+		if _, err := r.next(ctx, &f.Changes[i]); err != nil {
+			return fmt.Errorf("change %d of %s no longer applies: %w", i+1, o.file, err)
+		}
+	}
 	for _, id := range ids {
 		s := plannedChange{Action: client.Action(action), Ring: ring, ID: id, Lock: o.lock}
-		p, err := s.plan(ctx, cl, nil)
+		p, err := r.next(ctx, &s)
 		if err != nil {
 			return err
 		}
@@ -226,7 +277,10 @@ func (o *planCreateOptions) run(ctx context.Context, action string, words []stri
 		if err := p.Allowed(o.force); err != nil {
 			return err
 		}
-		s.Ring, s.Before, s.After, s.Fingerprint = p.Ring, p.Steps[0].Before, p.Steps[0].After, p.Steps[0].Fingerprint
+		s.Ring, s.Before, s.After = p.Ring, p.Steps[0].Before, p.Steps[0].After
+		if !s.follows {
+			s.Fingerprint = p.Steps[0].Fingerprint
+		}
 		f.Changes = append(f.Changes, s)
 	}
 	if err := f.save(o.file); err != nil {
@@ -244,105 +298,4 @@ func planFileDocument(f *planFile) *render.Document {
 		t.Add(string(s.Action), s.Ring, s.ID, s.Before, s.After)
 	}
 	return d
-}
-
-const confirmPlanUsage = "confirm the plan by the `number` of its changes"
-
-// planApplyOptions are the flags of ringctl plan apply and undo.
-type planApplyOptions struct {
-	changeOptions
-	undo bool
-	// rehearsed is the last change that a dry run has checked. The next change is checked as if it had been made.
-	rehearsed *client.Plan
-}
-
-func newPlanApplyCommand(f *factory) *cobra.Command {
-	o := planApplyOptions{changeOptions: changeOptions{factory: f}}
-	c := &cobra.Command{
-		Use: "apply FILE", Short: "Apply a plan file and write the file that undoes it",
-		Long: `Apply the changes of a plan file in order. Each one is checked again, and refused if its entry has changed
-since it was planned. ringctl writes FILE.undo with the changes that can be reverted; removals cannot be reverted.`,
-		Example: "  ringctl plan apply night.plan --dry-run\n  ringctl plan apply night.plan --confirm=2 --reason 'CHG-7'",
-		RunE:    func(c *cobra.Command, args []string) error { return o.run(c.Context(), args[0]) },
-	}
-	o.addDangerousFlags(c, confirmPlanUsage)
-	return c
-}
-
-func newPlanUndoCommand(f *factory) *cobra.Command {
-	o := planApplyOptions{changeOptions: changeOptions{factory: f}, undo: true}
-	c := &cobra.Command{
-		Use: "undo FILE", Short: "Revert an applied plan",
-		Long:    "Apply an undo file, starting with the last change. A removed instance or partition does not return; it registers again when it starts.",
-		Example: "  ringctl plan undo night.plan.undo --confirm=1",
-		RunE:    func(c *cobra.Command, args []string) error { return o.run(c.Context(), args[0]) },
-	}
-	o.addDangerousFlags(c, confirmPlanUsage)
-	return c
-}
-
-func (o *planApplyOptions) run(ctx context.Context, path string) error {
-	f, err := loadPlan(path)
-	if err != nil {
-		return err
-	}
-	if o.undo && f.Undoes == "" {
-		return &model.Error{Code: model.CodeUsage, Err: fmt.Errorf("%s is not an undo file", path), Hint: fmt.Sprintf("ringctl plan undo %s.undo reverts it", path)}
-	}
-	cl, err := o.cluster.client(ctx)
-	if err != nil {
-		return err
-	}
-	count := strconv.Itoa(len(f.Changes))
-	if !o.dryRun && o.confirm != count {
-		if o.yes {
-			o.out.message("--yes does not confirm a plan")
-		}
-		return &model.Error{Code: model.CodeConfirm, Op: path, Err: fmt.Errorf("%s not confirmed, nothing was changed", model.Plural(len(f.Changes), "change")),
-			Hint: "add --confirm=" + count + " (or --dry-run to run only the checks)"}
-	}
-	undo := &planFile{Undoes: filepath.Base(path)}
-	for i := range f.Changes {
-		reverted, err := o.applyChange(ctx, cl, &f.Changes[i])
-		undo.Changes = append(reverted, undo.Changes...)
-		if !o.undo && len(undo.Changes) > 0 { // after each change, so that the file is complete even if a later one fails
-			err = errors.Join(err, undo.save(path+".undo"))
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return o.out.print(planFileDocument(f))
-}
-
-// applyChange checks and applies one planned change, and returns the changes that revert it.
-func (o *planApplyOptions) applyChange(ctx context.Context, cl *client.Client, s *plannedChange) ([]plannedChange, error) {
-	p, err := s.plan(ctx, cl, o.rehearsed)
-	if err != nil {
-		return nil, err
-	}
-	if o.dryRun {
-		o.rehearsed = p
-	}
-	o.showPlan(p)
-	step := &p.Steps[0]
-	if s.Fingerprint != "" && !step.Skip && step.Fingerprint != s.Fingerprint {
-		return nil, &model.Error{Code: model.CodeRefused, Op: string(s.Action) + " " + s.ID, Err: fmt.Errorf("the entry has changed since it was planned: it was %q, now it is %q", s.Before, step.Before),
-			Hint: "plan it again with ringctl plan create"}
-	}
-	if err := p.Allowed(o.force); err != nil || o.dryRun || step.Skip {
-		return nil, err
-	}
-	if err := o.checkWritable(p.Action); err != nil {
-		return nil, err
-	}
-	res, err := o.applyConfirmed(ctx, cl, p)
-	if res == nil || step.Undo == "" {
-		return nil, err
-	}
-	var out []plannedChange
-	if s.Lock {
-		out = append(out, plannedChange{Action: client.Unlock, Ring: s.Ring, ID: s.ID})
-	}
-	return append(out, plannedChange{Action: step.Undo, Ring: s.Ring, ID: s.ID}), err
 }

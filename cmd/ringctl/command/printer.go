@@ -59,6 +59,19 @@ func (p *printer) useColor(terminal bool) bool {
 func (p *printer) colorStdout() bool { return p.useColor(p.env.StdoutTerminal) }
 func (p *printer) colorStderr() bool { return p.useColor(p.env.StderrTerminal) }
 
+// width returns the width that the output to a stream must fit; 0 for a pipe or a file, and with -o wide.
+func (p *printer) width(terminal bool) int {
+	if !terminal || p.env.Width == nil || p.format.Wide() {
+		return 0
+	}
+	return p.env.Width()
+}
+
+// toStderr prints a line to standard error, wrapped in a terminal.
+func (p *printer) toStderr(line string) {
+	fmt.Fprintln(p.env.Stderr, render.Wrap(line, p.width(p.env.StderrTerminal)))
+}
+
 // message prints a line to standard error unless --quiet is set.
 func (p *printer) message(format string, args ...any) {
 	if p.quiet {
@@ -69,7 +82,7 @@ func (p *printer) message(format string, args ...any) {
 			args[i] = render.Clean(err.Error())
 		}
 	}
-	fmt.Fprintf(p.env.Stderr, p.asTyped(format)+"\n", args...)
+	p.toStderr(fmt.Sprintf(p.asTyped(format), args...))
 }
 
 // asTyped names the plugin of kubectl in the commands that a text suggests. It is only for ringctl's own words, never
@@ -106,8 +119,15 @@ func (p *printer) printNext(d *render.Document, noHeaders bool) error {
 }
 
 func (p *printer) write(d *render.Document, noHeaders, sequence bool) error {
-	err := p.format.Write(p.env.Stdout, d, render.Layout{NoHeaders: noHeaders, Color: p.colorStdout()}, sequence)
+	l := render.Layout{NoHeaders: noHeaders, Color: p.colorStdout(), Width: p.width(p.env.StdoutTerminal)}
+	err := p.format.Write(p.env.Stdout, d, l, sequence)
 	p.notes(d.Notes...)
+	if d.Table == nil {
+		return err
+	}
+	if dropped := d.Table.Dropped(l); len(dropped) > 0 {
+		p.notes(render.Paint(p.colorStderr(), render.Dim, "-o wide also shows "+strings.Join(dropped, ", ")))
+	}
 	return err
 }
 

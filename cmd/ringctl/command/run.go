@@ -11,6 +11,7 @@ import (
 	"io"
 	"net"
 	"os"
+	"strings"
 	"syscall"
 	"time"
 
@@ -19,6 +20,7 @@ import (
 	"github.com/ringctl/ringctl/client/kube"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/monitor"
+	"github.com/ringctl/ringctl/cmd/ringctl/render"
 	"github.com/ringctl/ringctl/cmd/ringctl/settings"
 )
 
@@ -33,6 +35,8 @@ type Env struct {
 	Dial func(ctx context.Context, addr string) (net.Conn, error)
 	// StdinTerminal, StdoutTerminal and StderrTerminal report which streams are terminals.
 	StdinTerminal, StdoutTerminal, StderrTerminal bool
+	// Width returns the number of columns of the terminal. It may be nil, and returns 0 if the number is unknown.
+	Width func() int
 	// Top opens the dashboard; nil where there is none.
 	Top func(ctx context.Context, t Top) error
 	// Extra are commands defined by main.
@@ -61,6 +65,7 @@ func Run(ctx context.Context, env Env) int {
 	root.SetIn(env.Stdin)
 	root.SetOut(helpWriter{f.out, env.Stdout})
 	root.SetErr(helpWriter{f.out, env.Stderr})
+	fitHelp(root, f.out.width(env.StdoutTerminal))
 	err := f.cluster.suggestContexts(root.ExecuteContext(ctx))
 	if errors.Is(stdout.err(), syscall.EPIPE) || errors.Is(stderr.err(), syscall.EPIPE) {
 		return ExitBrokenPipe
@@ -69,6 +74,19 @@ func Run(ctx context.Context, env Env) int {
 		err = model.Fail(model.CodeOutput, "", "", "the output is incomplete: %w", stdout.err())
 	}
 	return f.out.exitCode(ctx, err)
+}
+
+// fitHelp wraps the help of all commands to the width of a terminal, unless that is 0.
+func fitHelp(root *cobra.Command, width int) {
+	help := root.HelpFunc()
+	root.SetHelpFunc(func(c *cobra.Command, args []string) {
+		var text strings.Builder
+		out := c.OutOrStdout()
+		c.SetOut(&text)
+		help(c, args)
+		c.SetOut(out)
+		fmt.Fprint(out, render.WrapHelp(text.String(), width))
+	})
 }
 
 // helpWriter writes the help, whose examples name the program as the user has typed it.

@@ -99,7 +99,7 @@ func quorumText(q *model.Quorum) string {
 	case q.Error != "":
 		return "fails: " + q.Error
 	case !q.OK:
-		return fmt.Sprintf("fails for %.0f%% of keys, because of %s", q.Without, strings.Join(q.Blocking, ", "))
+		return "fails for " + humanize.WholePercent(q.Without) + " of keys, because of " + strings.Join(q.Blocking, ", ")
 	case q.Margin == 0:
 		return "works, but one more failure can break it"
 	default:
@@ -122,7 +122,7 @@ func ExplainMember(s *model.Snapshot, r *model.Ring, i *model.Instance) *Explana
 	}
 	e.add("It %s for writes and %s for reads.", counts(i.CountsForWrite), counts(i.CountsForRead))
 	if i.Tokens > 0 {
-		e.add("It owns %.1f%% of the keys of its zone with %d tokens.", i.Ownership, i.Tokens)
+		e.add("It holds a copy of %s of all keys, with %d tokens.", humanize.Percent(i.EffectiveOwnership), i.Tokens)
 	}
 	switch objection := s.Objection(r.Key, i.ID); {
 	case objection != "":
@@ -161,7 +161,7 @@ func ExplainPartition(s *model.Snapshot, r *model.PartitionRing, p *model.Partit
 	e.add("Partition %d of %s has been %s for %s.", p.ID, r.Name, p.State, ago(s.At, p.Since))
 	switch p.State {
 	case "ACTIVE":
-		e.add("It receives %.1f%% of new keys. It can become INACTIVE.", p.Traffic)
+		e.add("It receives %s of new keys. It can become INACTIVE.", humanize.DecimalPercent(p.Traffic))
 	case "INACTIVE":
 		e.add("It receives no new keys; queries still read its recent data from its owners. It can become ACTIVE, or be removed when it has no owners.")
 	case "PENDING":

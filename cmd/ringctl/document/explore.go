@@ -2,7 +2,6 @@ package document
 
 import (
 	"cmp"
-	"fmt"
 	"math"
 	"strconv"
 	"strings"
@@ -33,7 +32,7 @@ func TraceComparison(c *explore.Comparison, l TraceLayout) *render.Document {
 
 // shareCell formats a share. Only none and all are shown as 0.0% and 100.0%.
 func shareCell(share float64) render.Cell {
-	cell := render.Cell{Text: fmt.Sprintf("%.1f%%", 100*share), CSV: plainNumber(share)}
+	cell := render.Cell{Text: humanize.DecimalPercent(100 * share), CSV: plainNumber(share)}
 	if share > 0 && share < 0.001 {
 		cell.Text = "<0.1%"
 	} else if share < 1 && share > 0.999 {

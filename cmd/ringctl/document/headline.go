@@ -1,6 +1,7 @@
 package document
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -12,10 +13,14 @@ import (
 const terminalWidth = 80
 
 // HeadlineText returns a headline as one or two lines, the second one indented.
-func HeadlineText(h *model.Headline, color bool) string {
+func HeadlineText(h *model.Headline, color bool) string { return HeadlineWithin(h, color, 0) }
+
+// HeadlineWithin is [HeadlineText] for a terminal that may be narrower than usual. A width of 0 is unknown.
+func HeadlineWithin(h *model.Headline, color bool, width int) string {
+	width = min(cmp.Or(width, terminalWidth), terminalWidth)
 	indent := strings.Repeat(" ", len(h.Verdict)+2)
 	return render.Paint(color, VerdictTone(h.Verdict), string(h.Verdict)) + "  " +
-		strings.Join(h.Lines(terminalWidth-len(indent)), "\n"+indent) + "\n"
+		strings.Join(h.Lines(width-len(indent)), "\n"+indent) + "\n"
 }
 
 // AddComponents adds a row for each component without a ring to the table of [Status].

@@ -10,6 +10,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
+	"github.com/ringctl/ringctl/internal/humanize"
 	"github.com/ringctl/ringctl/internal/load"
 )
 
@@ -36,10 +37,12 @@ func Members(s *model.Snapshot, items []Member, withRing bool, sortBy string) (*
 	if pods {
 		t.Columns = append(t.Columns, render.Column{Title: "POD"}, render.Column{Title: "RESTARTS", Right: true}, render.Column{Title: "LAST EXIT"}, render.Column{Title: "NODE"})
 	}
+	t.DropInOrder("NODE", "ADDRESS", "RESTARTS", "TOKENS", "LAST EXIT", "ZONE", "POD", "AGE")
 	d := &render.Document{Kind: "MemberList", Data: items, View: ViewOf(s), Table: t}
 	for _, m := range items {
 		d.Names = append(d.Names, m.ID)
-		row := []any{m.Ring, m.ID, memberState(&m.Instance), healthCell(m.Health), ago(s.At, m.Heartbeat), m.Zone, m.Addr, m.Tokens, ownText(m.Ownership, m.Tokens),
+		row := []any{m.Ring, m.ID, memberState(&m.Instance), healthCell(m.Health), ago(s.At, m.Heartbeat), m.Zone,
+			m.Addr, m.Tokens, ownsCell(&m.Instance),
 			m.Evidence, YesNo(m.ReadOnly), YesNo(m.CountsForWrite), YesNo(m.CountsForRead), model.FormatTime(m.Heartbeat), model.FormatTime(m.Registered), versionsText(m.Versions)}
 		if pods {
 			row = append(row, podCells(m.Pod, s.At)...)
@@ -73,11 +76,22 @@ func podCells(p *model.Pod, now time.Time) []any {
 	return []any{status, p.Restarts, p.LastExitText(now), p.Node}
 }
 
-func ownText(p float64, tokens int) string {
-	if tokens == 0 {
-		return "-"
+// ownsCell shows the effective ownership. In CSV the column OWNS is the share of the tokens, as scripts know it.
+func ownsCell(i *model.Instance) render.Cell {
+	if i.Tokens == 0 {
+		return render.Cell{}
 	}
-	return fmt.Sprintf("%.1f%%", p)
+	return render.Cell{Text: humanize.DecimalPercent(i.EffectiveOwnership), CSV: csvPercent(i.Ownership)}
+}
+
+// effectiveColumn has the effective ownership in CSV.
+var effectiveColumn = render.Column{Title: "EFFECTIVE-OWNS", OnlyCSV: true}
+
+func effectiveCell(i *model.Instance) render.Cell {
+	if i.Tokens == 0 {
+		return render.Cell{}
+	}
+	return percentCell(i.EffectiveOwnership)
 }
 
 func versionsText(v map[uint64]uint64) string {
@@ -96,7 +110,7 @@ func sortMembers(items []Member, by string) error {
 		"zone":      func(a, b Member) int { return strings.Compare(a.Zone, b.Zone) },
 		"state":     func(a, b Member) int { return strings.Compare(a.State, b.State) },
 		"tokens":    func(a, b Member) int { return b.Tokens - a.Tokens },
-		"ownership": func(a, b Member) int { return int((b.Ownership - a.Ownership) * 1e6) },
+		"ownership": func(a, b Member) int { return cmp.Compare(b.EffectiveOwnership, a.EffectiveOwnership) },
 		"load": func(a, b Member) int {
 			return load.Descending(cmp.Or(a.Load, &load.Member{}).Rate, cmp.Or(b.Load, &load.Member{}).Rate)
 		},

@@ -34,13 +34,17 @@ func Partitions(s *model.Snapshot, rings []*model.PartitionRing) *render.Documen
 	}
 	t := &render.Table{Columns: []render.Column{{Title: "RING", Wide: len(rings) == 1}, {Title: "PARTITION", Right: true}, {Title: "STATE"}, {Title: "AGE", Right: true},
 		{Title: "LOCK"}, {Title: "TRAFFIC", Right: true}, {Title: "OWNERS"}}}
+	var ofZones []string
 	for _, z := range zones {
 		title := strings.ToUpper(z)
 		if z == "" {
 			title = "NO ZONE"
 		}
 		t.Columns = append(t.Columns, render.Column{Title: title})
+		ofZones = append(ofZones, title)
 	}
+	t.DropTogether(ofZones...) // some zones without the others would look like all owners
+	t.DropInOrder("TRAFFIC", "AGE")
 	t.Columns = append(t.Columns, render.Column{Title: "SINCE", Wide: true},
 		render.Column{Title: "TOKENS", Wide: true, Right: true},
 		render.Column{Title: "PROBLEM", Wide: true})
@@ -54,7 +58,7 @@ func Partitions(s *model.Snapshot, rings []*model.PartitionRing) *render.Documen
 			if p.Locked {
 				lock = "locked"
 			}
-			row := []any{r.Name, p.ID, stateCell(p.State), ago(s.At, p.Since), lock, trafficText(p), ownersCell(&p)}
+			row := []any{r.Name, p.ID, stateCell(p.State), ago(s.At, p.Since), lock, trafficCell(p), ownersCell(&p)}
 			for _, z := range zones {
 				row = append(row, zoneOwners(&p, z))
 			}
@@ -65,11 +69,11 @@ func Partitions(s *model.Snapshot, rings []*model.PartitionRing) *render.Documen
 	return d
 }
 
-func trafficText(p model.Partition) string {
+func trafficCell(p model.Partition) render.Cell {
 	if p.State != "ACTIVE" {
-		return "-"
+		return render.Cell{}
 	}
-	return fmt.Sprintf("%.1f%%", p.Traffic)
+	return percentCell(p.Traffic)
 }
 
 func ownersCell(p *model.Partition) render.Cell {

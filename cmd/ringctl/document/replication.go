@@ -27,7 +27,7 @@ type Replication struct {
 // AddReplication adds the copies and the peers of each instance to a MemberList, after all other columns.
 func AddReplication(d *render.Document, s *model.Snapshot) {
 	d.Table.Columns = append(d.Table.Columns, render.Column{Title: "COPIES", Wide: true},
-		render.Column{Title: "PEERS", Wide: true, Right: true})
+		render.Column{Title: "PEERS", Wide: true, Right: true}, effectiveColumn)
 	items, _ := d.Data.([]Member)
 	byRing := map[string]map[string]*Replication{}
 	for i := range items {
@@ -39,7 +39,7 @@ func AddReplication(d *render.Document, s *model.Snapshot) {
 		if m.Replication != nil {
 			cells = []render.Cell{{Text: copiesCell(m.Replication.Copies)}, {Text: fmt.Sprint(m.Replication.Peers)}}
 		}
-		d.Table.Extend(i, cells...)
+		d.Table.Extend(i, append(cells, effectiveCell(&m.Instance))...)
 	}
 }
 

@@ -1,6 +1,7 @@
 package document
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -40,6 +41,8 @@ type RingStatus struct {
 	Tombstones        int            `json:"tombstones,omitempty"`
 	Hash              string         `json:"hash"`
 	Bytes             int            `json:"bytes"`
+	// EffectiveSpread describes the shares of all keys of which the instances hold a copy.
+	EffectiveSpread model.Spread `json:"effectiveOwnership,omitzero"`
 	// Copies are the shares of the keys by their number of healthy copies.
 	Copies []model.CopyShare `json:"copies,omitempty"`
 	// Facts are the inputs of its verdict with their sources, Leases those on its instances.
@@ -72,6 +75,7 @@ func Status(s *model.Snapshot) *render.Document {
 	t := &render.Table{Columns: []render.Column{{Title: "RING"}, {Title: "VERDICT"}, {Title: "HEALTHY"}, {Title: "STATES"}, {Title: "ZONES"},
 		{Title: "WRITE"}, {Title: "READ"}, {Title: "SPREAD", Right: true}, {Title: "KEY", Wide: true}, {Title: "RF", Wide: true, Right: true},
 		{Title: "TIMEOUT", Wide: true}, {Title: "TOKENS", Wide: true, Right: true}, {Title: "BYTES", Wide: true, Right: true}, {Title: "HASH", Wide: true}, {Title: "PROBLEM"}}}
+	t.DropInOrder("ZONES", "STATES", "SPREAD")
 	d := &render.Document{Kind: "RingStatusList", Data: items, View: ViewOf(s), Table: t}
 	d.Headline, d.Notes = new(model.HeadlineOf(s)), ReplicationLines(s.Rings...)
 	for _, r := range items {
@@ -80,7 +84,8 @@ func Status(s *model.Snapshot) *render.Document {
 			r.Write, r.Read = nil, nil
 		}
 		t.Add(r.Name, VerdictCell(r.Verdict), fmt.Sprintf("%d/%d", r.Healthy, r.Members), humanize.Counts(r.States), zonesText(r.Zones),
-			quorumCell(r.Write), quorumCell(r.Read), spreadText(r.Spread), r.Key, factorText(r.ReplicationFactor, r.Assumed),
+			quorumCell(r.Write), quorumCell(r.Read), spreadCell(r.EffectiveSpread, r.Spread), r.Key,
+			factorText(r.ReplicationFactor, r.Assumed),
 			humanize.Duration(time.Duration(r.HeartbeatTimeout)), r.Tokens, r.Bytes, r.Hash, r.Problem)
 	}
 	return d
@@ -88,7 +93,7 @@ func Status(s *model.Snapshot) *render.Document {
 
 func statusOfRing(r *model.Ring) RingStatus {
 	out := RingStatus{Key: r.Key, Name: r.Name, Kind: "ring", Product: r.Product, Verdict: r.Verdict, Problem: r.Problem, Problems: r.Problems,
-		Reasons: r.Reasons, Unused: r.Unused, Copies: r.Copies,
+		Reasons: r.Reasons, Unused: r.Unused, Copies: r.Copies, EffectiveSpread: r.EffectiveSpread,
 		States: r.States, Members: len(r.Instances), Healthy: r.HealthyCount, HeartbeatTimeout: r.HeartbeatTimeout, Write: r.Write, Read: r.Read,
 		Spread: r.Spread, Tokens: r.Tokens, Tombstones: len(r.Tombstones), Hash: r.Hash, Bytes: r.Bytes, Zones: []string{}}
 	if !r.Stateless {
@@ -105,7 +110,7 @@ func statusOfRing(r *model.Ring) RingStatus {
 // StatusOfPartitions summarizes a partition ring.
 func StatusOfPartitions(r *model.PartitionRing) RingStatus {
 	out := RingStatus{Key: r.Key, Name: r.Name, Kind: "partition-ring", Product: r.Product, Verdict: r.Verdict, Problem: r.Problem, Problems: r.Problems,
-		Reasons: r.Reasons, Unused: r.Unused,
+		Reasons: r.Reasons, Unused: r.Unused, Write: r.Write, Read: r.Read,
 		States: r.States, Members: len(r.Partitions), HeartbeatTimeout: r.HeartbeatTimeout, Spread: r.Spread, Tombstones: r.Tombstones,
 		Hash: r.Hash, Bytes: r.Bytes, Zones: []string{}}
 	for i := range r.Partitions {
@@ -139,12 +144,19 @@ func quorumCell(q *model.Quorum) render.Cell {
 	case q.Error != "":
 		return render.Cell{Text: "LOST", Tone: render.Bad}
 	case !q.OK:
-		return render.Cell{Text: fmt.Sprintf("LOST %.0f%%", max(q.Without, 1)), Tone: render.Bad}
+		return render.Cell{Text: "LOST " + humanize.WholePercent(q.Without), Tone: render.Bad,
+			CSV: fmt.Sprintf("LOST %.0f%%", max(q.Without, 1))}
 	case q.Margin == 0:
 		return render.Cell{Text: "ok +0", Tone: render.Warn}
 	default:
 		return render.Cell{Text: fmt.Sprintf("ok +%d", q.Margin), Tone: render.Good}
 	}
+}
+
+// spreadCell shows the spread of the effective ownership, if the ring has instances with tokens. CSV has the spread of
+// the tokens, as scripts know it.
+func spreadCell(effective, tokens model.Spread) render.Cell {
+	return render.Cell{Text: spreadText(cmp.Or(effective, tokens)), CSV: spreadText(tokens)}
 }
 
 // spreadText returns the load of the busiest owner relative to the mean.

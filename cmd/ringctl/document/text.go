@@ -2,6 +2,7 @@ package document
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -96,3 +97,10 @@ func YesNo(b bool) string {
 func ViewOf(s *model.Snapshot) *render.View {
 	return &render.View{From: s.From, Addr: s.Addr, At: s.At, Mode: string(s.Mode), Label: s.Label, Note: s.Note}
 }
+
+// percentCell shows a percentage. CSV always has a plain number, also where the table has "<0.1%".
+func percentCell(p float64) render.Cell {
+	return render.Cell{Text: humanize.DecimalPercent(p), CSV: csvPercent(p)}
+}
+
+func csvPercent(p float64) string { return fmt.Sprintf("%.1f%%", p) }

@@ -21,6 +21,8 @@ type TokenShare struct {
 	// Relative is the share divided by the mean of the zone.
 	Relative float64  `json:"relative"`
 	Values   []uint32 `json:"values,omitempty"`
+	// Effective is the share of all keys of which the instance holds a copy. Owns counts only its tokens.
+	Effective float64 `json:"effectiveOwnershipPercent"`
 }
 
 // Tokens lists how the keys of a ring are distributed: kind TokenOwnershipList. withValues adds every token.
@@ -31,13 +33,18 @@ func Tokens(s *model.Snapshot, r *model.Ring, withValues bool) *render.Document 
 	}
 	items := make([]TokenShare, 0, len(r.Instances))
 	t := &render.Table{Columns: []render.Column{{Title: "ID"}, {Title: "ZONE"}, {Title: "TOKENS", Right: true}, {Title: "OWNS", Right: true}, {Title: "RELATIVE", Right: true}, {Title: "VALUES", Wide: true}}}
+	t.Columns = append(t.Columns, effectiveColumn)
 	d := &render.Document{Kind: "TokenOwnershipList", View: ViewOf(s), Table: t}
 	for _, i := range r.Instances {
-		it := TokenShare{Ring: r.Name, ID: i.ID, Zone: i.Zone, Tokens: i.Tokens, Owns: i.Ownership}
-		relative := "-"
+		it := TokenShare{Ring: r.Name, ID: i.ID, Zone: i.Zone, Tokens: i.Tokens, Owns: i.Ownership,
+			Effective: i.EffectiveOwnership}
+		var relative render.Cell
 		if i.Tokens > 0 && mean[i.Zone] > 0 {
 			it.Relative = i.Ownership / mean[i.Zone]
-			relative = fmt.Sprintf("%.2fx", it.Relative)
+			relative.CSV = fmt.Sprintf("%.2fx", it.Relative)
+		}
+		if even := r.MeanOwnership(&i); i.Tokens > 0 && even > 0 {
+			relative.Text = fmt.Sprintf("%.2fx", i.EffectiveOwnership/even)
 		}
 		values := ""
 		if withValues {
@@ -46,7 +53,7 @@ func Tokens(s *model.Snapshot, r *model.Ring, withValues bool) *render.Document 
 		}
 		items = append(items, it)
 		d.Names = append(d.Names, i.ID)
-		t.Add(i.ID, i.Zone, i.Tokens, ownText(i.Ownership, i.Tokens), relative, values)
+		t.Add(i.ID, i.Zone, i.Tokens, ownsCell(&i), relative, values, effectiveCell(&i))
 	}
 	d.Data = items
 	return d

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
+	"github.com/ringctl/ringctl/internal/humanize"
 )
 
 // StopSummary names the instances that can stop together although the requested ones cannot.
@@ -58,9 +59,17 @@ func Simulation(s *model.Snapshot, sim *model.Simulation, loads bool) *render.Do
 	d := &render.Document{Kind: "Simulation", Data: sim, View: ViewOf(s)}
 	if loads {
 		t := &render.Table{Columns: []render.Column{{Title: "ID"}, {Title: "ZONE"}, {Title: "BEFORE", Right: true}, {Title: "AFTER", Right: true}, {Title: "CHANGE", Right: true}}}
+		t.Columns = append(t.Columns, render.Column{Title: "EFFECTIVE-BEFORE", OnlyCSV: true},
+			render.Column{Title: "EFFECTIVE-AFTER", OnlyCSV: true})
 		for _, l := range sim.Loads {
 			d.Names = append(d.Names, l.ID)
-			t.Add(l.ID, l.Zone, fmt.Sprintf("%.1f%%", l.Before), fmt.Sprintf("%.1f%%", l.After), fmt.Sprintf("%+.1f", l.After-l.Before))
+			// As in the list of members, the first columns of CSV are the shares of the tokens.
+			t.Add(l.ID, l.Zone,
+				render.Cell{Text: humanize.DecimalPercent(l.EffectiveBefore), CSV: csvPercent(l.Before)},
+				render.Cell{Text: humanize.DecimalPercent(l.EffectiveAfter), CSV: csvPercent(l.After)},
+				render.Cell{Text: fmt.Sprintf("%+.1f", l.EffectiveAfter-l.EffectiveBefore),
+					CSV: fmt.Sprintf("%+.1f", l.After-l.Before)},
+				percentCell(l.EffectiveBefore), percentCell(l.EffectiveAfter))
 		}
 		d.Table = t
 		return d
@@ -72,8 +81,8 @@ func Simulation(s *model.Snapshot, sim *model.Simulation, loads bool) *render.Do
 		t.Add("replication factor", b.ReplicationFactor, f.ReplicationFactor)
 		t.Add("write quorum", quorumCell(b.Write), quorumCell(f.Write))
 		t.Add("read quorum", quorumCell(b.Read), quorumCell(f.Read))
-		t.Add("busiest instance", spreadText(b.Spread), spreadText(f.Spread))
-		t.Add("replicas moved", "", fmt.Sprintf("%.1f%%", sim.Moved))
+		t.Add("busiest instance", spreadCell(b.EffectiveSpread, b.Spread), spreadCell(f.EffectiveSpread, f.Spread))
+		t.Add("replicas moved", "", percentCell(sim.Moved))
 	}
 	var lost []string
 	for _, p := range sim.LostPartitions {
@@ -104,7 +113,8 @@ func addTenants(t *render.Table, tenants []model.TenantImpact) {
 			spared = append(spared, tenant.Tenant)
 			continue
 		case tenant.Write != nil && !tenant.Write.OK:
-			after = render.Cell{Text: fmt.Sprintf("%s: %.0f%% of its writes fail", after.Text, tenant.Write.Without), Tone: render.Bad}
+			after.Text += ": " + humanize.WholePercent(tenant.Write.Without) + " of its writes fail"
+			after.Tone = render.Bad
 		}
 		t.Add(name, model.Plural(tenant.Instances, "instance"), after)
 	}

@@ -146,8 +146,11 @@ func (f Format) Write(w io.Writer, d *Document, l Layout, stream bool) error {
 	case "jsonpath", "go-template":
 		return f.query(w, d)
 	default:
+		if f.Wide() {
+			l.Width = 0
+		}
 		if d.Text != "" {
-			if _, err := io.WriteString(w, d.Text); err != nil {
+			if _, err := io.WriteString(w, Wrap(d.Text, l.Width)); err != nil {
 				return err
 			}
 		}

@@ -49,6 +49,8 @@ type Column struct {
 	Right bool
 	// Seconds gives CSV a further column after all others, with the Duration of each cell as a number.
 	Seconds bool
+	// OnlyCSV columns are in no table for people.
+	OnlyCSV bool
 }
 
 // Cell is text with a tone.
@@ -67,6 +69,7 @@ type Table struct {
 	// Continues keeps columns as wide as their titles without headers, for rows below an earlier table.
 	Continues bool
 	rows      [][]Cell
+	optional  [][]string // titles, in the order in which a narrow terminal loses them
 }
 
 // Add appends a row. Values other than cells are formatted with fmt.Sprint. Empty text becomes "-", so that
@@ -106,7 +109,7 @@ func Clean(text string) string {
 func (t *Table) shown(wide bool) []int {
 	var out []int
 	for i, c := range t.Columns {
-		if wide || !c.Wide {
+		if (wide || !c.Wide) && !c.OnlyCSV {
 			out = append(out, i)
 		}
 	}
@@ -118,11 +121,17 @@ type Layout struct {
 	Wide      bool
 	NoHeaders bool
 	Color     bool
+	// Width is the width of the terminal that the output must fit; 0 for no limit. It does not apply with Wide.
+	Width int
 }
 
 // Write prints the table without borders and trailing spaces.
 func (t *Table) Write(w io.Writer, l Layout) error {
 	cols := t.shown(l.Wide)
+	if t.overflows(l) {
+		_, err := io.WriteString(w, t.fit(l.Width).text(l))
+		return err
+	}
 	lines, err := t.lines(cols, l.NoHeaders && !t.Continues)
 	if err != nil {
 		return err
