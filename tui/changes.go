@@ -64,7 +64,7 @@ func spin() tea.Cmd {
 
 // open opens the dialog of a change and runs its checks. If the change is a drain in
 // progress, it opens the existing dialog.
-func (c *changes) open(ch screen.Change, ringName string) tea.Cmd {
+func (c *changes) open(ch screen.Change, scene *viewmodel.Scene) tea.Cmd {
 	for _, d := range c.drains {
 		if d.dialog.Change.Same(ch) {
 			c.dialog = d.dialog
@@ -72,7 +72,7 @@ func (c *changes) open(ch screen.Change, ringName string) tea.Cmd {
 		}
 	}
 	c.dialog, c.id = screen.NewDialog(ch), c.requests.next()
-	c.dialog.Flags, c.dialog.RingName = c.source.About().Flags, ringName
+	c.dialog.Flags, c.dialog.RingName, c.dialog.Scene = c.source.About().Flags, scene.RingName(ch.Ring), scene
 	id, parent, src, timeout := c.id, c.ctx, c.source, c.timeout
 	check := func() tea.Msg {
 		ctx, cancel := context.WithTimeout(parent, timeout)

@@ -63,12 +63,8 @@ func TestEveryOwnerHasALabel(t *testing.T) {
 func TestOneFailureAmongManyIsDrawn(t *testing.T) {
 	for _, dead := range []int{7, 123, 388} {
 		s := sample{now: noon(), members: 600, zones: 3, tokens: 4, dead: []int{dead}}.snapshot()
-		var circle string
-		for _, l := range strings.Split(showRing(t, s, 80, 24), "\n")[7:22] {
-			circle += string([]rune(l)[:38])
-		}
-		if !strings.Contains(circle, "x") {
-			t.Errorf("instance %d: got no x in %s", dead, circle)
+		if got, want := showRing(t, s, 80, 24), "│ "+zoneName(dead, 3)+" ✗"; !strings.Contains(got, want) {
+			t.Errorf("instance %d: got\n%s\nwant %q", dead, got, want)
 		}
 	}
 }

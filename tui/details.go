@@ -14,7 +14,7 @@ import (
 // detailSource is a source that can read [viewmodel.Details]. Each method also returns the pause until it may be called
 // again.
 type detailSource interface {
-	partitionDetails(ctx context.Context, s *model.Snapshot) (viewmodel.Details, time.Duration)
+	partitionDetails(ctx context.Context, s *model.Snapshot, lag bool) (viewmodel.Details, time.Duration)
 	ringDetails(ctx context.Context, s *model.Snapshot, key string) (viewmodel.Details, time.Duration)
 }
 
@@ -34,8 +34,8 @@ type details struct {
 
 // detailSubject names the details that a screen needs; the zero value stands for none.
 type detailSubject struct {
-	partitions bool
-	ring       string
+	partitions, lag bool
+	ring            string
 }
 
 type detailsMsg struct {
@@ -48,6 +48,8 @@ type detailsMsg struct {
 func (s *screens) detailSubject() detailSubject {
 	switch s.current {
 	case "partitions", "partition":
+		return detailSubject{partitions: true, lag: true}
+	case "overview":
 		return detailSubject{partitions: true}
 	case "ring":
 		return detailSubject{ring: s.ring.Key()}
@@ -75,7 +77,7 @@ func (s *session) readDetailsIfDue(now time.Time) tea.Cmd {
 		defer cancel()
 		msg := detailsMsg{details: d, subject: subject}
 		if subject.partitions {
-			msg.read, msg.pause = d.source.partitionDetails(ctx, snap)
+			msg.read, msg.pause = d.source.partitionDetails(ctx, snap, subject.lag)
 		} else {
 			msg.read, msg.pause = d.source.ringDetails(ctx, snap, subject.ring)
 		}
@@ -113,10 +115,13 @@ const (
 	maxReplicas = 50
 )
 
-func (c *liveSource) partitionDetails(ctx context.Context, s *model.Snapshot) (viewmodel.Details, time.Duration) {
+func (c *liveSource) partitionDetails(ctx context.Context, s *model.Snapshot,
+	lag bool) (viewmodel.Details, time.Duration) {
 	bytes := s.StateBytes * len(s.Nodes)
 	d := viewmodel.Details{TooLarge: bytes > maxOutlookBytes}
-	d.Outlooks = c.client.Outlooks(ctx, s, client.OutlookRequest{Lag: true, OnlyLag: d.TooLarge, Marks: c.about.Marks})
+	if lag || !d.TooLarge {
+		d.Outlooks = c.client.Outlooks(ctx, s, client.OutlookRequest{Lag: lag, OnlyLag: d.TooLarge, Marks: c.about.Marks})
+	}
 	return d, max(detailsInterval, time.Duration(min(bytes, maxOutlookBytes))*time.Second/outlookBytesPerSecond)
 }
 

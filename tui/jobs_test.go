@@ -14,7 +14,7 @@ import (
 )
 
 func sampleJobPlan(c screen.Change) *client.Plan {
-	step := client.Step{ID: "ingester-zone-a-0", Before: "owns 41.20%", After: "owns 33.60%"}
+	step := client.Step{ID: "ingester-zone-a-0", Before: "tokens cover 41.20%", After: "tokens cover 33.60%"}
 	if c.Action != client.Rebalance {
 		step = client.Step{ID: c.IDs[0], Before: "writable", After: "drained", Undo: client.UndoDrain}
 	}

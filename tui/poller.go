@@ -6,6 +6,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/tui/viewmodel"
 )
 
@@ -64,8 +65,10 @@ func (p *poller) poll() tea.Cmd {
 		}
 		result.Failed = len(views) == 0
 		result.Err = ""
-		if err != nil {
+		if err != nil && result.Failed {
 			result.Err = err.Error()
+		} else if err != nil {
+			result.Err = client.Brief(err)
 		}
 		return pollMsg{id: id, poll: &result}
 	}

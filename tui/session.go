@@ -119,7 +119,7 @@ func (s *session) propose(c screen.Change) (tea.Cmd, string) {
 	case s.timeline.lost != nil:
 		return nil, "the cluster cannot be reached, so nothing can be checked or changed"
 	}
-	return s.changes.open(c, s.timeline.shown.RingName(c.Ring)), ""
+	return s.changes.open(c, s.timeline.shown), ""
 }
 
 // undo proposes the change that reverts the latest one.

@@ -190,21 +190,19 @@ func (m *Model) freshness() (string, widget.Style) {
 type tabPosition struct {
 	index, x, w int
 	title       string // "" if only its number is shown
-	gap         int    // between the number and the title
-	counted     bool   // whether its badge is a count
+	counted     bool   // whether its badge is a count after the title, instead of a sign before it
 }
 
-// tabPositions places the tabs. In narrow windows the titles follow their numbers directly, and then move closer
-// together. If that is not enough, or a page below a tab needs the room, only the current one has a title.
+// tabPositions places the tabs. In narrow windows they move closer together, and then the longest title is shortened.
+// If that is not enough, or a page below a tab needs the room, only the current one has a title.
 func (m *Model) tabPositions() []tabPosition {
-	place := func(gap, between int, short bool) (out []tabPosition, x int) {
-		x = 1
+	place := func(x, between int, title func(name, title string) string) (out []tabPosition, width int) {
 		for i, tab := range tabs[:m.session.screens.tabCount()] {
-			p := tabPosition{index: i, x: x, w: 1 + between, counted: between > 1 && !short}
-			if !short || tab.name == m.session.screens.tab() {
-				p.title, p.gap, p.w = tab.title, gap, p.w+gap+len(tab.title)
+			p := tabPosition{index: i, x: x, w: 1 + between, title: title(tab.name, tab.title)}
+			if p.title != "" {
+				p.w, p.counted = p.w+1+len(p.title), between > 1
 			}
-			if tab.name == "views" || tab.name == "doctor" {
+			if (tab.name == "views" || tab.name == "doctor") && between > 1 {
 				p.w += between // for the badge
 			}
 			out, x = append(out, p), x+p.w
@@ -215,12 +213,22 @@ func (m *Model) tabPositions() []tabPosition {
 	if page := m.page(); page != "" {
 		room -= widget.Width(page) + 4
 	}
-	for _, space := range []struct{ gap, between int }{{1, 2}, {0, 2}, {0, 1}} {
-		if out, width := place(space.gap, space.between, false); width <= room {
+	full := func(_, title string) string { return title }
+	short := func(_, title string) string { return strings.Replace(title, "Partitions", "Parts", 1) }
+	for _, try := range []struct {
+		x, between int
+		title      func(name, title string) string
+	}{{1, 2, full}, {1, 1, full}, {0, 1, short}} {
+		if out, width := place(try.x, try.between, try.title); width <= room {
 			return out
 		}
 	}
-	out, _ := place(1, 2, true)
+	out, _ := place(1, 2, func(name, title string) string {
+		if name != m.session.screens.tab() {
+			return ""
+		}
+		return title
+	})
 	return out
 }
 
@@ -247,12 +255,11 @@ func (m *Model) tabs(c widget.Canvas) {
 			key, st = t.Strong, t.Strong.With(widget.Underline)
 		}
 		x = c.Text(p.x, 0, key, fmt.Sprint(p.index+1))
-		x = c.Text(x+p.gap, 0, st, p.title)
-		badge, badgeStyle := m.badge(tabs[p.index].name)
-		if badge != "" && !p.counted { // a count would look like the number of a tab
+		end := c.Text(x+1, 0, st, p.title)
+		if badge, badgeStyle := m.badge(tabs[p.index].name); p.counted {
+			c.Text(end+1, 0, badgeStyle, badge)
+		} else if badge != "" { // a count would look like the number of a tab
 			c.Text(x, 0, badgeStyle, t.Glyph.Warn)
-		} else {
-			c.Text(x+1, 0, badgeStyle, badge)
 		}
 		x = p.x + p.w
 	}

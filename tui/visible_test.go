@@ -1,7 +1,6 @@
 package tui
 
 import (
-	"fmt"
 	"math/rand/v2"
 	"strings"
 	"testing"
@@ -64,7 +63,7 @@ func TestChangesApplyToTheHighlightedRow(t *testing.T) {
 		for range 40 {
 			keys := strings.Fields("right left { } e j k")
 			d.press(keys[rng.IntN(len(keys))])
-			shown := strings.Join(strings.Fields(strings.NewReplacer("•", "", "▲", "").Replace(d.plain())), " ")
+			shown := strings.Join(strings.Fields(strings.NewReplacer("•", "", "▸✗", "▸").Replace(d.plain())), " ")
 			d.press("X", "esc")
 			id := src.planned[len(src.planned)-1].IDs[0]
 			if !strings.Contains(shown, "▸ "+id+" ") || !strings.Contains(shown, "owner "+id+" ") {
@@ -81,11 +80,9 @@ func TestAllTabsFitInto80Columns(t *testing.T) {
 		d.wait(3 * time.Second)
 		d.session.screens.hasLoad = true
 		d.Update(tea.WindowSizeMsg{Width: 80, Height: 24})
-		got := strings.Split(d.plain(), "\n")[tabsLine]
-		for n, tab := range tabs {
-			if want := fmt.Sprint(n+1, tab.title); !strings.Contains(got, want) {
-				t.Errorf("got the tabs %q, want %q among them", got, want)
-			}
+		const want = "1 Overview 2 Ring 3 Parts 4▲Views 5▲Doctor 6 Events 7 What-if 8 Traces 9 Tenants"
+		if got := strings.Split(d.plain(), "\n")[tabsLine]; got != want {
+			t.Errorf("got the tabs %q, want %q", got, want)
 		}
 	})
 }

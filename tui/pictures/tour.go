@@ -25,9 +25,9 @@ func (s *studio) all(ctx context.Context) error {
 func (s *studio) trouble(ctx context.Context) error {
 	kill := func(ctx context.Context) error { return s.signal(ctx, "ingester-b-1", syscall.SIGKILL) }
 	return s.record(ctx, []step{
-		{await: []string{"writes and queries work", "ingester ━━━━━━━━━ 9/9", "all 19 views agree"}, story: true},
-		{do: kill, await: []string{"▸ ▲ WARNING ingester", "19 alive, 1 dead"}, name: "overview", title: "Overview: one ingester does not answer", story: true},
-		{keys: []string{"2", "j", "j", "j", "j"}, await: []string{"▸ ingester-b-1", "✗ unhealthy"}, name: "ring", title: "Ring: instances and their keys", story: true},
+		{await: []string{"writes and queries work", "ingester 9/9", "all 19 views agree"}, story: true},
+		{do: kill, await: []string{"▸ ▲ WARNING ingester", "ingester-b-1 in gossip: "}, name: "overview", title: "Overview: one ingester does not answer", story: true},
+		{keys: []string{"2", "j", "j", "j", "j"}, await: []string{"▸✗ ingester-b-1", "✗ unhealthy"}, name: "ring", title: "Ring: one track for each copy", story: true},
 		{keys: []string{"o"}, await: []string{"0 at the top"}, name: "ring-tokens", title: "Ring in token order"},
 		{keys: []string{"o", "Enter"}, await: []string{"UNHEALTHY ingester-b-1", "unhealthy 18 members"}, name: "instance", title: "Details of an instance, as seen by all members"},
 		{keys: []string{"i"}, await: []string{"[✗] ingester-b-1"}},
@@ -51,7 +51,7 @@ func (s *studio) forget(ctx context.Context) error {
 		{do: freeze, typed: "yes", keys: []string{"Enter"}, await: []string{"of 18"}, name: "progress", title: "Forget: one member has not confirmed yet"},
 		{do: thaw, await: []string{"done", "agree"}, name: "forgotten", title: "Forget: all members agree", story: true},
 		{keys: []string{"Escape"}, await: []string{"8 instances, timeout"}},
-		{keys: []string{"1"}, await: []string{"ingester ━━━━━━━━━ 8/8"}, story: true},
+		{keys: []string{"1"}, await: []string{"ingester 8/8"}, story: true},
 	})
 }
 

@@ -46,6 +46,7 @@ const rowIndent = 3
 type layout[T any] struct {
 	fields fields[T]
 	at     []placed
+	indent int
 }
 
 // lay selects and places the columns for a canvas of a width. The sorted column is among the last to be left out.
@@ -54,16 +55,25 @@ func (all fields[T]) lay(width int, o *ordering, wide bool) layout[T] {
 	sorted := all.sortedBy(o)
 	sorted.sorted, sorted.width = o.direction(), max(sorted.width, widget.Width(sorted.title)+1)
 	sorted.keep = max(sorted.keep, always-2)
+	return all.place(width, rowIndent, wide)
+}
+
+// layPlain is lay for a table without marks, in which no key changes the order.
+func (all fields[T]) layPlain(width int, wide bool) layout[T] {
+	return all.place(width, rowIndent-1, wide)
+}
+
+func (all fields[T]) place(width, indent int, wide bool) layout[T] {
 	cols := make([]column, len(all))
 	for i := range all {
 		cols[i] = all[i].column
 	}
-	total := width - rowIndent - 1 // the scroll bar
+	total := width - indent - 1 // the scroll bar
 	at := place(cols, total, wide)
 	if rest := slices.IndexFunc(all, func(f field[T]) bool { return f.rest }); rest >= 0 {
 		stretch(at, total, rest)
 	}
-	return layout[T]{all, at}
+	return layout[T]{all, at, indent}
 }
 
 // width returns the width of a canvas that holds all columns from an importance on.
@@ -78,7 +88,7 @@ func (all fields[T]) width(keep int) int {
 }
 
 func (l layout[T]) drawHeader(c widget.Canvas) {
-	c = c.Sub(rowIndent, 0, c.W-rowIndent, 1)
+	c = c.Sub(l.indent, 0, c.W-l.indent, 1)
 	for _, p := range l.at {
 		f := &l.fields[p.index]
 		if f.titleStyle != nil {
@@ -91,7 +101,7 @@ func (l layout[T]) drawHeader(c widget.Canvas) {
 
 func (l layout[T]) drawRow(line widget.Canvas, row T) {
 	for _, p := range l.at {
-		f, c := &l.fields[p.index], line.Sub(rowIndent+p.x, 0, p.w, 1)
+		f, c := &l.fields[p.index], line.Sub(l.indent+p.x, 0, p.w, 1)
 		if f.draw != nil {
 			f.draw(c, row)
 			continue
@@ -103,4 +113,10 @@ func (l layout[T]) drawRow(line widget.Canvas, row T) {
 			c.In(0, 0, c.W, st, text)
 		}
 	}
+}
+
+// drawList draws the header and the rows of a list that scrolls.
+func (l layout[T]) drawList(c widget.Canvas, list *widget.List, n int, row func(i int) T) {
+	l.drawHeader(c)
+	list.Draw(c.Below(1), n, func(line widget.Canvas, i int) { l.drawRow(line, row(i)) })
 }

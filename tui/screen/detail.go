@@ -191,9 +191,9 @@ func instanceFacts(ring *model.Ring, in *model.Instance, env Env) []fact {
 	case model.Unhealthy, model.NoInstance:
 	}
 	counts := ternary(in.CountsForWrite, "writes", "no writes") + ", " + ternary(in.CountsForRead, "reads", "no reads")
-	owns := percent(in.Ownership) + " of its zone's keys"
-	if mean := zoneMean(ring, in); mean > 0 {
-		owns += fmt.Sprintf(", %.2fx the mean", in.Ownership/mean)
+	owns := "a copy of " + percent(in.EffectiveOwnership) + " of all keys"
+	if mean := ring.MeanOwnership(in); mean > 0 {
+		owns += fmt.Sprintf(", %.2fx the mean", in.EffectiveOwnership/mean)
 	}
 	out := []fact{
 		{"state", in.State, func(t *widget.Theme) widget.Style { return state(t, in.State) }},
@@ -311,6 +311,7 @@ func (d *Detail) viewPartition(c widget.Canvas, env Env) {
 	drawVerdict(c, p.Verdict, "partition "+d.id+" of "+ring.Name, stateName(p)+ternary(p.Since.IsZero(), "",
 		" for "+since(env.Now, p.Since)))
 	l := newLife(c.Theme, d.scene, d.feed, ring, p, env.Now)
+	l.inFull = true
 	in := l.box(c.Below(1))
 	lines := l.lines(in.W, math.MaxInt)
 	d.lines = len(lines)

@@ -13,6 +13,7 @@ import (
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/humanize"
 	"github.com/ringctl/ringctl/internal/shell"
+	"github.com/ringctl/ringctl/tui/viewmodel"
 	"github.com/ringctl/ringctl/tui/widget"
 )
 
@@ -36,6 +37,8 @@ type Dialog struct {
 	Flags []string
 	// RingName is shown while there is no plan, which has the name too.
 	RingName string
+	// Scene is the cluster when the dialog was opened. It may be nil.
+	Scene    *viewmodel.Scene
 	Change   Change
 	phase    Phase
 	plan     *client.Plan
@@ -223,8 +226,20 @@ func (d *Dialog) command() string {
 	return command + " --yes"
 }
 
-func (d *Dialog) planLines(t *widget.Theme, w int) []line {
-	var out []line
+// planLines begins with what will change and what that costs. The checks follow, the worst first, and then the entries.
+func (d *Dialog) planLines(t *widget.Theme, w int) (out []line) {
+	if d.plan.Pending() > 0 {
+		does, costs := consequences(d.Change, d.ringName(), d.Scene)
+		out = slices.Concat(wrapped(t.Strong, "", t.Strong, does, w), wrapped(t.Text, "", t.Text, costs, w))
+	}
+	repeats := func(k client.Check) bool { return strings.Contains(k.Text, d.plan.Effect) }
+	if d.plan.Effect != "" && !slices.ContainsFunc(d.plan.Checks, repeats) {
+		out = append(out, wrapped(t.Text, "", t.Text, arrows(t, d.plan.Effect), w)...)
+	}
+	return slices.Concat(out, make([]line, min(len(out), 1)), d.checkLines(t, w), []line{nil}, d.stepLines(t, w))
+}
+
+func (d *Dialog) stepLines(t *widget.Theme, w int) (out []line) {
 	for i := range d.plan.Steps {
 		if i == ternary(d.Change.Everywhere, 12, 4) {
 			out = append(out, line{{Style: t.Dim, Text: fmt.Sprintf("  and %d more", len(d.plan.Steps)-i)}})
@@ -232,17 +247,24 @@ func (d *Dialog) planLines(t *widget.Theme, w int) []line {
 		}
 		s := &d.plan.Steps[i]
 		if s.Ring != "" {
-			out = append(out, wrapped(t.Strong, s.ID+" in "+s.Ring+"  ", t.Text, s.Before, w)...)
+			out = append(out, wrapped(t.Text, s.ID+" in "+s.Ring+"  ", t.Dim, s.Before, w)...)
 			continue
 		}
-		out = append(out, wrapped(t.Strong, s.ID+"  ", t.Text, s.Before+" "+t.Glyph.Right+" "+s.After, w)...)
+		out = append(out, wrapped(t.Text, s.ID+"  ", t.Dim, s.Before+" "+t.Glyph.Right+" "+s.After, w)...)
 	}
-	repeated := slices.ContainsFunc(d.plan.Checks, func(k client.Check) bool { return strings.Contains(k.Text, d.plan.Effect) })
-	if d.plan.Effect != "" && !repeated {
-		out = append(out, wrapped(t.Dim, "  ", t.Text, arrows(t, d.plan.Effect), w)...)
-	}
-	out = append(out, nil)
-	for _, k := range d.plan.Checks {
+	return out
+}
+
+// checkLines lists the checks. Those that every change passes are summed up in the last line.
+func (d *Dialog) checkLines(t *widget.Theme, w int) (out []line) {
+	levels := []client.CheckLevel{client.Block, client.Refuse, client.Warn, client.Pass}
+	checks := slices.DeleteFunc(slices.Clone(d.plan.Checks), func(k client.Check) bool {
+		return k.Level == client.Pass && (k.Name == "clock" || k.Name == "views")
+	})
+	slices.SortStableFunc(checks, func(a, b client.Check) int {
+		return slices.Index(levels, a.Level) - slices.Index(levels, b.Level)
+	})
+	for _, k := range checks {
 		sym, st := checkLevel(t, k.Level)
 		name := k.Name
 		if k.ID != "" && len(d.Change.IDs) > 1 {

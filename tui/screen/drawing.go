@@ -3,7 +3,6 @@ package screen
 import (
 	"fmt"
 	"math"
-	"slices"
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/tui/viewmodel"
@@ -17,26 +16,22 @@ func (r *Ring) dial(t *widget.Theme, ring *model.Ring, m *viewmodel.Map) *dial {
 	return &dial{m: m, ring: ring, scene: r.scene, theme: t, pointer: r.slot, focus: r.selected(), marks: r.marks}
 }
 
-// drawing draws the ring by owners and explains the selected one, or in token order and explains the arc at the pointer.
-func (r *Ring) drawing(c widget.Canvas, ring *model.Ring, m *viewmodel.Map) {
-	d := r.dial(c.Theme, ring, m)
-	title, remark, draw, explain, explainH := "Owners", "o token order", d.drawShares, d.explainShare, legendHeight+2
-	if r.byToken {
-		title, remark, draw, explain, explainH = "Tokens", "0 at the top", d.draw, d.explain, legendHeight+10
-	}
-	in := c.Box(title+ternary(r.onMap && r.byToken, " "+c.Theme.Glyph.Pointer, ""), remark)
+// tokenOrder draws the ring in token order, and explains the arc at the pointer.
+func (r *Ring) tokenOrder(c widget.Canvas, ring *model.Ring, m *viewmodel.Map) {
+	d, explainH := r.dial(c.Theme, ring, m), legendHeight+10
+	in := c.Box("Tokens"+ternary(r.onMap, " "+c.Theme.Glyph.Pointer, ""), "0 at the top")
 	if in.W >= 56 && in.W > 3*in.H { // wide and flat: the explanation is beside the circle
 		side := min(2*in.H+2, in.W-30)
-		draw(in.Sub(0, 0, side, in.H))
-		explain(in.Sub(side+1, 1, in.W-side-2, in.H-1))
+		d.draw(in.Sub(0, 0, side, in.H))
+		d.explain(in.Sub(side+1, 1, in.W-side-2, in.H-1))
 		return
 	}
 	explainH = min(explainH-ternary(in.W < 56, 0, 2), max(in.H-12, 5))
-	draw(in.Top(in.H - explainH))
-	explain(in.Sub(1, in.H-explainH, in.W-2, explainH))
+	d.draw(in.Top(in.H - explainH))
+	d.explain(in.Sub(1, in.H-explainH, in.W-2, explainH))
 }
 
-// dial is the drawing of a ring: a rim that shows the write quorum, and a circle for
+// dial is the drawing of a ring in token order: a rim that shows the write quorum, and a circle for
 // each zone or replica.
 type dial struct {
 	m       *viewmodel.Map
@@ -89,8 +84,8 @@ func (b bands) inner(circles int) float64 {
 	return b.outer - 1 - b.gap - float64(circles)*(b.thick+b.gap)
 }
 
-// tints are the shades of a color, as the share of the background in it. A negative share makes it brighter.
-var tints = [...]float64{0.05, 0.55, -0.55, 0.32}
+// dialTints are the shades of a color, as the share of the background in it. A negative share makes it brighter.
+var dialTints = [...]float64{0.05, 0.55, -0.55, 0.32}
 
 // prepare computes what all pixels need. Each instance of a zone has a shade of its own. If there are more instances
 // than shades, an arc that would look like its neighbor takes the next shade.
@@ -99,7 +94,7 @@ func (d *dial) prepare() {
 	own, inZone := make([]int, len(d.ring.Instances)), map[string]int{}
 	for i := range d.ring.Instances {
 		name := d.ring.Instances[i].Zone
-		own[i], d.colors[i] = inZone[name]%len(tints), ternary(colorByOwner(d.ring), i, d.scene.Zone(name))
+		own[i], d.colors[i] = inZone[name]%len(dialTints), ternary(colorByOwner(d.ring), i, d.scene.Zone(name))
 		inZone[name]++
 	}
 	d.shades = make([][viewmodel.Slots]int, d.m.Circles)
@@ -107,7 +102,7 @@ func (d *dial) prepare() {
 		previous, shade := int32(-1), -1
 		for slot := range viewmodel.Slots {
 			if in := d.m.Points[slot].Replicas[circle]; in >= 0 && in != previous {
-				previous, shade = in, ternary(own[in] == shade, (shade+1)%len(tints), own[in])
+				previous, shade = in, ternary(own[in] == shade, (shade+1)%len(dialTints), own[in])
 			}
 			d.shades[circle][slot] = max(shade, 0)
 		}
@@ -172,8 +167,8 @@ func (d *dial) replica(slot, circle, parity int) widget.Pixel {
 	case colorByOwner(d.ring) && len(d.ring.Instances) <= len(t.Zones):
 		return widget.Pixel{Color: st.FG, Letter: letter, Style: st}
 	}
-	towards := ternary(tints[shade] < 0, selectedColor(t), t.Paper)
-	return widget.Pixel{Color: widget.Mix(st.FG, towards, math.Abs(tints[shade])), Letter: letter, Style: st}
+	towards := ternary(dialTints[shade] < 0, selectedColor(t), t.Paper)
+	return widget.Pixel{Color: widget.Mix(st.FG, towards, math.Abs(dialTints[shade])), Letter: letter, Style: st}
 }
 
 // colorByOwner reports whether colors represent instances, as in rings with one zone.
@@ -225,7 +220,7 @@ func (d *dial) explain(c widget.Canvas) {
 	f.put(widget.Span{Style: t.Dim, Text: percent((float64(a.Last-a.First)+1)/(1<<32)*100) + " of the ring"})
 	f.line(0)
 	f.put(widget.Span{Style: t.Dim, Text: "owner "}, widget.Span{Style: t.Text, Text: owner.ID})
-	f.put(widget.Span{Style: t.Text, Text: percent(owner.Ownership) + " of its zone"})
+	f.put(widget.Span{Style: t.Text, Text: "holds " + percent(owner.EffectiveOwnership) + " of all keys"})
 	if m.Hot[a.Owner] {
 		f.put(widget.Span{Style: t.Hot, Text: "hot: more than its share"})
 	}
@@ -250,7 +245,7 @@ func (d *dial) explain(c widget.Canvas) {
 	f.put(widget.Span{Style: st, Text: text})
 	f.put(widget.Span{Style: t.Dim, Text: fmt.Sprintf("%d healthy, %d required", a.Healthy, a.Need)})
 	f.line(0)
-	d.legend(&f, true)
+	d.legend(&f)
 }
 
 // flow places groups of text on as many lines as necessary.
@@ -273,35 +268,25 @@ func (f *flow) put(parts ...widget.Span) {
 // line starts a new line. Its continuations are indented.
 func (f *flow) line(indent int) { f.x, f.y, f.indent = 0, f.y+1, indent }
 
-// legend explains all colors and letters of the drawing by owners, or of that in token order.
-func (d *dial) legend(f *flow, byToken bool) {
+// legend explains all colors and letters of the drawing.
+func (d *dial) legend(f *flow) {
 	t := f.c.Theme
 	item := func(color widget.Color, letter, text string) {
 		f.put(widget.Span{Style: widget.Style{FG: color}, Text: ternary(t.Pictures, "█", letter)}, widget.Span{Style: t.Dim, Text: " " + text})
 	}
 	f.indent = 5
 	f.put(widget.Span{Style: t.Text, Text: "arc"})
-	switch {
-	case byToken && (colorByOwner(d.ring) || !t.Pictures || t.Paper == 0):
+	if colorByOwner(d.ring) || !t.Pictures || t.Paper == 0 {
 		f.put(widget.Span{Style: t.Dim, Text: "another " + ternary(t.Pictures, "color", "letter") + " for the next owner"})
-	case !byToken && !t.Pictures:
-		item(0, shade(t), "up")
-	default:
+	} else {
 		for _, z := range d.ring.Zones {
 			item(t.Zone(d.scene.Zone(z.Name)).FG, "", ternary(z.Name == "", "up", z.Name))
 		}
-		if byToken {
-			f.put(widget.Span{Style: t.Dim, Text: "a shade per owner"})
-		}
+		f.put(widget.Span{Style: t.Dim, Text: "a shade per owner"})
 	}
 	item(t.Bad.FG, "x", "no writes")
 	if d.focus >= 0 {
 		item(selectedColor(t), "#", "selected")
-	}
-	if !byToken && d.scene.Load.Ring(d.ring.Key) != nil {
-		item(t.Hot.FG, "^", "hot")
-	} else if !byToken && slices.Contains(d.m.Hot, true) {
-		f.put(widget.Span{Style: t.Dim, Text: t.Glyph.Up + " above its share"})
 	}
 	f.line(5)
 	f.put(widget.Span{Style: t.Text, Text: "rim"})

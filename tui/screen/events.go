@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/humanize"
 	"github.com/ringctl/ringctl/tui/viewmodel"
 	"github.com/ringctl/ringctl/tui/widget"
 )
@@ -146,7 +147,7 @@ func (e *Events) entry(c widget.Canvas, en *viewmodel.Entry) {
 const wideEvents = 110
 
 func (e *Events) subject(en *viewmodel.Entry) string {
-	text := ternary(len(en.IDs) == 0, e.scene.RingName(en.Key), en.Subject())
+	text := subjectOf(e.scene, en)
 	if en.Count > 1 {
 		text = count(en.Count, ternary(en.Flapping, "change", "time")) + ": " + text
 		if d := en.Last.Sub(en.First); d >= time.Second {
@@ -190,3 +191,33 @@ func transition(t *widget.Theme, en *viewmodel.Entry) string {
 }
 
 func kindText(k model.EventKind) string { return strings.ReplaceAll(string(k), "-", " ") }
+
+// subjectOf names what an entry is about. The number of a partition alone would say nothing.
+func subjectOf(s *viewmodel.Scene, en *viewmodel.Entry) string {
+	switch en.Kind {
+	case model.PartitionAdded, model.PartitionGone, model.PartitionState, model.PartitionLock:
+		return humanize.Noun(len(en.IDs), "partition") + " " + en.Subject()
+	default:
+		return ternary(len(en.IDs) == 0, s.RingName(en.Key), en.Subject())
+	}
+}
+
+// happenings say what a kind of event does to its subject, where the old and the new value do not.
+var happenings = map[model.EventKind]string{
+	model.RingAppeared: "appeared", model.RingVanished: "vanished", model.InstanceJoined: "joined",
+	model.InstanceGone: "left the ring", model.InstanceResurrected: "returned after its removal",
+	model.InstanceAddr: "address", model.InstanceZone: "zone", model.InstanceTokens: "tokens",
+	model.InstanceReadOnly: "read-only", model.PartitionAdded: "added", model.PartitionGone: "removed",
+	model.PartitionOwnerAdded: "became an owner", model.PartitionOwnerGone: "is no longer an owner",
+	model.PartitionOwnerHealth: "as an owner", model.NodeJoined: "joined gossip", model.NodeGone: "left gossip",
+	model.NodeStateChanged: "in gossip",
+}
+
+// describe returns an entry in one line that is understood without the columns of the Events screen.
+func describe(t *widget.Theme, s *viewmodel.Scene, en *viewmodel.Entry) string {
+	text := strings.TrimSpace(subjectOf(s, en) + " " + happenings[en.Kind])
+	if change := strings.TrimSpace(transition(t, en)); change != "" {
+		return text + ": " + change
+	}
+	return text
+}

@@ -59,25 +59,7 @@ func state(t *widget.Theme, s string) widget.Style {
 	}
 }
 
-// age formats a duration in at most six columns: "3s", "4m12s", "2h03m", "5d07h".
-func age(d time.Duration) string {
-	sign := ""
-	if d < 0 {
-		sign, d = "-", -d
-	}
-	switch s := int64(d / time.Second); {
-	case s < 60:
-		return sign + strconv.FormatInt(s, 10) + "s"
-	case s < 3600:
-		return fmt.Sprintf("%s%dm%02ds", sign, s/60, s%60)
-	case s < 86400:
-		return fmt.Sprintf("%s%dh%02dm", sign, s/3600, s/60%60)
-	case s < 100*86400:
-		return fmt.Sprintf("%s%dd%02dh", sign, s/86400, s/3600%24)
-	default:
-		return fmt.Sprintf("%s%dd", sign, s/86400)
-	}
-}
+func age(d time.Duration) string { return humanize.SteadyAge(d) }
 
 // since returns the age of a time, or "never" for the zero time.
 func since(now, t time.Time) string {
@@ -87,19 +69,7 @@ func since(now, t time.Time) string {
 	return age(now.Sub(t))
 }
 
-// percent formats a percentage.
-func percent(f float64) string {
-	switch {
-	case f == 0:
-		return "0%"
-	case f < 0.05:
-		return "<0.1%"
-	case f < 99.95:
-		return strconv.FormatFloat(f, 'f', 1, 64) + "%"
-	default:
-		return "100%"
-	}
-}
+func percent(p float64) string { return humanize.Percent(p) }
 
 // count formats a number with its noun.
 func count(n int, noun string) string { return grouped(n) + " " + humanize.Noun(n, noun) }
@@ -113,17 +83,7 @@ func grouped(n int) string {
 	return s
 }
 
-// size formats a number of bytes.
-func size(n int) string {
-	switch {
-	case n < 10_000:
-		return grouped(n) + " B"
-	case n < 10_000_000:
-		return strconv.Itoa(n/1000) + " kB"
-	default:
-		return strconv.Itoa(n/1_000_000) + " MB"
-	}
-}
+func size(bytes int) string { return humanize.Bytes(bytes) }
 
 // margin formats the number of further failures that a quorum tolerates.
 func margin(q *model.Quorum) string {

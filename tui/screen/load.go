@@ -2,7 +2,6 @@ package screen
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"github.com/ringctl/ringctl/internal/load"
@@ -79,23 +78,6 @@ func limitSpan(t *widget.Theme, u *load.Usage) widget.Span {
 		return widget.Span{Style: t.Warn, Text: t.Glyph.Up + u.Percent()}
 	}
 	return widget.Span{Style: t.Dim, Text: u.Percent()}
-}
-
-// load returns the load of the n-th instance of a dial; nil unless it has a ratio to the mean.
-func (d *dial) load(n int) (m *load.Member, hot bool) {
-	m = d.scene.Load.Member(d.ring.Key, d.ring.Instances[n].ID)
-	if m == nil || m.Ratio == nil {
-		return nil, false
-	}
-	return m, d.scene.Load.Ring(d.ring.Key).IsHot(m)
-}
-
-// loadLabel returns the ratio to the mean for the label on the arc of a hot instance; "" for others.
-func (d *dial) loadLabel(n int) string {
-	if m, hot := d.load(n); hot {
-		return fmt.Sprintf("%.1fx%s", *m.Ratio, d.theme.Glyph.Up)
-	}
-	return ""
 }
 
 // loadProblems returns the causes of uneven or refused load that concern the ring with a name.

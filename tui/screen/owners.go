@@ -7,6 +7,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/tracks"
 	"github.com/ringctl/ringctl/tui/viewmodel"
 	"github.com/ringctl/ringctl/tui/widget"
 )
@@ -27,6 +28,9 @@ type owner struct {
 	place *model.Placement
 	// ring and instance name its entry in a ring of instances.
 	ring, instance string
+	// spot is the place of the trace in the picture of the ring or partition ring with the key pictured.
+	pictured string
+	spot     tracks.Spot
 }
 
 // Show sets the data to draw.
@@ -83,8 +87,14 @@ func (o *Owners) add(key, instanceRing string, instance func(*model.Placement, s
 	places, _ := o.scene.Snap.Lookup(model.LookupRequest{Key: o.key(), Ring: key}) // a ring without tokens has no owners
 	for i := range places {
 		p := &places[i]
+		var spot tracks.Spot
+		if pic := o.scene.Picture(key); pic != nil && p.Partition != nil {
+			spot = pic.SpotOfPartition(*p.Partition)
+		} else if pic != nil {
+			spot = pic.SpotOfKey(o.key())
+		}
 		for _, r := range p.Replicas {
-			o.rows = append(o.rows, owner{r, p, instanceRing, instance(p, r.ID)})
+			o.rows = append(o.rows, owner{r, p, instanceRing, instance(p, r.ID), key, spot})
 		}
 		if len(p.Replicas) == 0 {
 			o.rows = append(o.rows, owner{place: p})
@@ -117,14 +127,22 @@ func (o *Owners) View(c widget.Canvas, _ Env) {
 		widget.Span{Style: t.Dim, Text: fmt.Sprintf("  key %08x  tenant %s", o.key(), o.tenant())})
 	c = c.Below(1)
 	selected := o.rows[o.list.Cursor]
-	if ring, m := findRing(o.scene, selected.ring); m != nil && selected.place.Partition == nil && mapWidth(c) > 0 {
-		side := mapWidth(c)
-		d := dial{m: m, ring: ring, scene: o.scene, theme: t, focus: -1, pointer: int(o.key() / (1 << 32 / viewmodel.Slots))}
-		d.draw(c.Sub(c.W-side, 0, side, c.H).Box("Its key in "+ring.Name, ""))
-		c = c.Sub(0, 0, c.W-side, c.H)
+	if pic := newPicture(t, o.scene, selected.pictured); pic != nil {
+		pic.spot, pic.spotName = selected.spot, "this trace"
+		title := "Its key in " + selected.place.Ring
+		if side := pic.sideWidth(c); side > 0 {
+			pic.draw(c.Sub(c.W-side, 0, side, c.H).Box(title, "").Inset(1), pic.Missing()...)
+			c = c.Sub(0, 0, c.W-side, c.H)
+		} else if bands := pic.bandsPanel(title, "", c.W, 0); c.H-bands.want >= 11 {
+			bands.draw(c.Top(bands.want))
+			c = c.Below(bands.want)
+		}
 	}
 	in := c.Box("Owners", "").Inset(1)
 	notes := o.notes(t, selected.place, in.W)
+	if len(o.rows)+2+len(notes) > in.H { // the owners matter more than the explanation
+		notes = notes[:min(len(notes), 1)]
+	}
 	for y, l := range notes {
 		in.Spans(0, min(len(o.rows)+2, in.H-len(notes))+y, l...)
 	}
@@ -144,28 +162,30 @@ func (o *Owners) notes(t *widget.Theme, p *model.Placement, w int) []line {
 	return append(out, wrapped(t.Dim, "  ", t.Dim, text, w)...)
 }
 
-var ownerColumns = []column{
-	{title: "INSTANCE", width: 16, grow: true, keep: always},
-	{title: "ZONE", width: 6, grow: true, keep: 50},
-	{title: "STATE", width: 8, keep: 40},
-	{title: "HEALTH", width: 11, keep: always},
-	{title: "BY", width: 13, keep: 90},
-}
-
 func (o *Owners) table(c widget.Canvas) {
-	t, at := c.Theme, place(ownerColumns, c.W-3, false)
-	heads(c.Sub(2, 0, c.W-2, 1), ownerColumns, at)
-	o.list.Draw(c.Below(1), len(o.rows), func(line widget.Canvas, i int) {
-		row := &o.rows[i]
-		sym, name, st := health(t, row.Health)
-		by := row.place.Ring + " ring"
-		if row.place.Partition != nil {
-			by = fmt.Sprint("partition ", *row.place.Partition)
-		}
-		cells := []widget.Span{{Style: t.Strong, Text: cmp.Or(row.ID, "none")}, {Style: t.Zone(o.scene.Zone(row.Zone)), Text: zone(row.Zone)},
-			{Style: state(t, row.State), Text: row.State}, {Style: st, Text: sym + " " + name}, {Style: t.Dim, Text: by}}
-		for _, p := range at {
-			line.In(2+p.x, 0, p.w, cells[p.index].Style, cells[p.index].Text)
-		}
-	})
+	type row = *owner
+	fields[row]{{
+		column: column{title: "INSTANCE", width: 16, grow: true, keep: always},
+		cell:   func(t *widget.Theme, r row) (widget.Style, string) { return t.Strong, cmp.Or(r.ID, "none") },
+	}, {
+		column: column{title: "ZONE", width: 6, grow: true, keep: 50},
+		cell:   func(t *widget.Theme, r row) (widget.Style, string) { return t.Zone(o.scene.Zone(r.Zone)), zone(r.Zone) },
+	}, {
+		column: column{title: "STATE", width: 8, keep: 40},
+		cell:   func(t *widget.Theme, r row) (widget.Style, string) { return state(t, r.State), r.State },
+	}, {
+		column: column{title: "HEALTH", width: 11, keep: always},
+		cell: func(t *widget.Theme, r row) (widget.Style, string) {
+			sym, name, st := health(t, r.Health)
+			return st, sym + " " + name
+		},
+	}, {
+		column: column{title: "BY", width: 13, keep: 90},
+		cell: func(t *widget.Theme, r row) (widget.Style, string) {
+			if r.place.Partition != nil {
+				return t.Dim, fmt.Sprint("partition ", *r.place.Partition)
+			}
+			return t.Dim, r.place.Ring + " ring"
+		},
+	}}.layPlain(c.W, false).drawList(c, &o.list, len(o.rows), func(i int) row { return &o.rows[i] })
 }

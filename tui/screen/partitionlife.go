@@ -25,6 +25,8 @@ type life struct {
 	now     time.Time
 	// compact leaves out the steps that are done.
 	compact bool
+	// inFull adds raw errors, on the page of the partition.
+	inFull bool
 }
 
 func newLife(t *widget.Theme, s *viewmodel.Scene, feed *viewmodel.Feed, ring *model.PartitionRing, x *model.Partition,
@@ -221,14 +223,12 @@ func withLocalTimes(steps []client.DrainStep, deactivated time.Time, o *client.O
 func (l *life) kafka(w int) (out []line) {
 	t, read := l.theme, l.scene.Details.Outlooks
 	switch {
-	case !l.ring.HoldsData():
+	case !l.ring.HoldsData(), read == nil, read.Topic == nil && read.TopicErr == nil: // no topic is known
 		return nil
-	case read == nil:
-		return []line{{{Style: t.Unknown, Text: "lag unknown: not read"}}}
-	case read.TopicErr != nil:
+	case read.TopicErr != nil && l.inFull:
 		return wrapped(t.Dim, "", t.Unknown, "lag unknown: "+read.TopicErr.Error(), w)
-	case read.Topic == nil:
-		return []line{{{Style: t.Dim, Text: "no topic of tempod or Tempo was found"}}}
+	case read.TopicErr != nil:
+		return wrapped(t.Dim, "", t.Unknown, "lag unknown: the topic could not be read; press Enter for the error", w)
 	case slices.Contains(read.Topic.Unavailable, l.part.ID):
 		return []line{{{Style: t.Bad, Text: "the partition has no leader"}}}
 	}
@@ -276,7 +276,7 @@ func (l *life) keys(w int) []line {
 	if x.State == client.StateGone {
 		return nil
 	}
-	text := fmt.Sprintf("%s of new keys; %s own %s", percent(x.Traffic), count(x.Tokens, "token"), percent(x.Ownership))
+	text := percent(x.Traffic) + " of new keys, with " + count(x.Tokens, "token")
 	if measured := loadText(l.scene.Load.Member(l.ring.Key, partitionID(x))); measured != "" {
 		text += "; " + measured
 	}

@@ -2,16 +2,15 @@ package screen
 
 import (
 	"fmt"
-	"math"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/tui/widget"
 )
 
-// View draws the table and the selected partition. If the table has to scroll, a strip above it shows all partitions.
+// View draws the picture, the table and the selected partition. If the table has to scroll in a large window, a strip
+// above it shows all partitions.
 func (p *Partitions) View(c widget.Canvas, env Env) {
 	ring := p.ring()
 	switch {
@@ -35,16 +34,21 @@ func (p *Partitions) View(c widget.Canvas, env Env) {
 		p.partitions(body, ring, env)
 		return
 	}
-	least := min(max(body.H/3, 5), 14)
-	if len(p.all)+1+boxEdges > body.H-least {
-		body = body.Below(p.strip(body, ring))
-	} else if len(p.all)+1+2*boxEdges+1 <= body.H-20 && ring.States["ACTIVE"] > 0 {
-		p.drawTraffic(body.Top(1+boxEdges).Box("New keys", "by partition").Inset(1))
-		body = body.Below(1 + boxEdges)
+	life := newLife(c.Theme, p.scene, p.feed, ring, &p.all[p.selected()], env.Now)
+	var strip, bands panel
+	if pic := newPicture(c.Theme, p.scene, p.key); pic != nil {
+		bands = pic.bandsPanel(pictureTitle, "new keys", body.W, 1, pic.CopiesFact(), pic.MarginFact())
+		if body.H < 24 { // the scale has the copies
+			bands = pic.bandsPanel(pictureTitle, "new keys", body.W, 1, pic.MarginFact())
+		}
 	}
-	tableH := min(len(p.rows)+1+boxEdges, body.H-least)
-	p.partitions(body.Top(tableH), ring, env)
-	newLife(c.Theme, p.scene, p.feed, ring, &p.all[p.selected()], env.Now).draw(body.Below(tableH))
+	details := panel{least: min(max(body.H/4, 4), 14), want: body.H, rank: ternary(body.H < 24, extra, 2), grows: true,
+		draw: life.draw}
+	if len(p.all)+1+boxEdges > body.H-bands.want-details.least && body.H >= 24 {
+		strip = p.strip(body, ring)
+	}
+	drawStack(body, bands, strip,
+		tablePanel(len(p.rows), 3, 0, func(c widget.Canvas) { p.partitions(c, ring, env) }), details)
 }
 
 // draw draws the description in a box, shortened to its height.
@@ -126,14 +130,11 @@ func letter(t *widget.Theme, part *model.Partition) (text string, st widget.Styl
 	return ternary(t.Glyph.SevenBit, ".", "▪"), t.Good, 0
 }
 
-// strip draws one letter per partition on a few lines, and returns its height. If there are too many partitions, each
+// strip returns a panel with one letter per partition on a few lines. If there are too many partitions, each
 // letter is that of the one among several that needs the most attention.
-func (p *Partitions) strip(c widget.Canvas, ring *model.PartitionRing) int {
+func (p *Partitions) strip(c widget.Canvas, ring *model.PartitionRing) panel {
 	t, n, w := c.Theme, len(p.all), c.W-boxSides
-	if c.H < 18 {
-		return 0
-	}
-	most := ternary(c.H < 26, 1, 4)
+	most := ternary(c.H < 34, 1, 4)
 	per := (n + most*w - 1) / (most * w)
 	letters := (n + per - 1) / per
 	lines := (letters + w - 1) / w
@@ -141,34 +142,17 @@ func (p *Partitions) strip(c widget.Canvas, ring *model.PartitionRing) int {
 	if per > 1 {
 		remark += fmt.Sprintf("  worst of %d each", per)
 	}
-	in := c.Top(lines+boxEdges).Box(states(ring.States), remark).Inset(1)
-	for i := range letters {
-		worst := slices.MaxFunc(p.all[i*per:min((i+1)*per, n)], func(a, b model.Partition) int {
-			_, _, x := letter(t, &a)
-			_, _, y := letter(t, &b)
-			return x - y
-		})
-		text, st, _ := letter(t, &worst)
-		in.Text(i%w, i/w, ternary(i == p.selected()/per, st.With(widget.Reverse), st), text)
-	}
-	return lines + boxEdges
-}
-
-// drawTraffic draws the share of the new keys that each partition receives, as parts of one line.
-func (p *Partitions) drawTraffic(c widget.Canvas) {
-	t, before := c.Theme, 0.0
-	column := func(percent float64) int { return int(math.Round(percent / 100 * float64(c.W+1))) }
-	for i := range p.all {
-		x := &p.all[i]
-		part := c.Sub(column(before), 0, column(before+x.Traffic)-column(before)-1, 1)
-		before += x.Traffic
-		_, st, _ := letter(t, x)
-		part.Text(0, 0, st, strings.Repeat(t.Glyph.Bar[len(t.Glyph.Bar)-1], max(part.W, 0)))
-		for _, label := range []string{partitionID(x) + ": " + percent(x.Traffic), partitionID(x)} {
-			if len(label)+2 <= part.W {
-				part.Center(0, ternary(i == p.selected(), t.Strong.With(widget.Reverse), t.Text), " "+label+" ")
-				break
-			}
+	draw := func(c widget.Canvas) {
+		in := c.Box(states(ring.States), remark).Inset(1)
+		for i := range letters {
+			worst := slices.MaxFunc(p.all[i*per:min((i+1)*per, n)], func(a, b model.Partition) int {
+				_, _, x := letter(t, &a)
+				_, _, y := letter(t, &b)
+				return x - y
+			})
+			text, st, _ := letter(t, &worst)
+			in.Text(i%w, i/w, ternary(i == p.selected()/per, st.With(widget.Reverse), st), text)
 		}
 	}
+	return panel{least: lines + boxEdges, want: lines + boxEdges, rank: 3, draw: draw}
 }

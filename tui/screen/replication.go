@@ -2,7 +2,6 @@ package screen
 
 import (
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 
@@ -12,50 +11,29 @@ import (
 	"github.com/ringctl/ringctl/tui/widget"
 )
 
-// copiesStyle returns the style of keys with a number of healthy copies.
-func copiesStyle(t *widget.Theme, ring *model.Ring, healthy int) widget.Style {
-	switch {
-	case healthy >= ring.ReplicationFactor:
-		return t.Good
-	case healthy == 0, ring.Write != nil && healthy < ring.WritesNeeded(ring.ReplicationFactor):
-		return t.Bad
-	}
-	return t.Warn
-}
-
-// replicationLines states the replication factor, the healthy copies of all keys, and the copying in progress.
-func replicationLines(t *widget.Theme, s *viewmodel.Scene, ring *model.Ring, w int) []line {
+// replicationLines states the replication factor, the healthy copies of all keys, what else the ring can lose, and
+// the copying in progress. pic may be nil.
+func replicationLines(t *widget.Theme, s *viewmodel.Scene, ring *model.Ring, pic *picture, w int) []line {
 	var out []line
-	if len(ring.Copies) > 0 {
-		head, text := ring.FactorText()+": ", model.CopiesText(ring.Copies)
-		worst := copiesStyle(t, ring, ring.Copies[len(ring.Copies)-1].Healthy)
-		out = []line{{{Style: t.Strong, Text: head}, {Style: worst, Text: text + "  "}}}
-		room := w - widget.Width(head+text) - 2
-		if room < -2 {
-			out, room = append([]line{{{Style: t.Strong, Text: head}}}, wrapped(worst, "", worst, text, w)...), w-len(head)
+	if pic != nil && (len(ring.Copies) > 0 || pic.OfPartitionRing()) {
+		copies, head := pic.CopiesFact(), ternary(pic.OfPartitionRing(), "Its partitions", ring.FactorText())+": "
+		_, st := verdict(t, copies.Verdict)
+		st.Attr &^= widget.Underline
+		for n, l := range wrapClauses(head+copies.Text, w) {
+			if rest, ok := strings.CutPrefix(l, head); ok && n == 0 {
+				out = append(out, line{{Style: t.Strong, Text: head}, {Style: st, Text: rest}})
+			} else {
+				out = append(out, line{{Style: st, Text: l}})
+			}
 		}
-		if room >= 12 {
-			out[0] = append(out[0], copiesBar(t, ring, min(room, 36))...)
-		}
+		margin := pic.MarginFact()
+		_, st = verdict(t, margin.Verdict)
+		out = append(out, wrapped(st, "", st, margin.Text, w)...)
 	}
 	if text := copyingText(s, ring, ring.Instances...); text != "" {
 		out = append(out, line{{Style: t.Info, Text: "Copying: " + text}})
 	}
 	return out
-}
-
-// copiesBar draws the shares of the keys side by side. Each has at least one cell.
-func copiesBar(t *widget.Theme, ring *model.Ring, w int) (bar line) {
-	left := w
-	for n, share := range ring.Copies {
-		later := len(ring.Copies) - 1 - n
-		cells := ternary(later == 0, left, min(max(int(math.Round(share.Percent/100*float64(w))), 1), left-later))
-		solid := share.Healthy >= ring.ReplicationFactor || t.Pictures
-		glyph := ternary(solid, t.Glyph.Bar[len(t.Glyph.Bar)-1], t.Glyph.Track)
-		bar = append(bar, widget.Span{Style: copiesStyle(t, ring, share.Healthy), Text: strings.Repeat(glyph, max(cells, 0))})
-		left -= cells
-	}
-	return bar
 }
 
 // copyingText describes the spans that some instances of tempod are copying from others; "" if there are none.
@@ -86,12 +64,13 @@ type selection struct {
 	in   *model.Instance
 }
 
-// peerMark returns the mark of an instance that shares keys with the selected one; "" for others.
-func (s *selection) peerMark(t *widget.Theme, id string) (widget.Style, string) {
+// peerMark returns the mark of an instance that has failed, or that shares keys with the selected one; "" for others.
+func (s *selection) peerMark(t *widget.Theme, in *model.Instance) (widget.Style, string) {
 	switch {
-	case !s.ring.IsHealthyCopy(s.in) && slices.Contains(s.Critical, id):
-		return t.Warn, t.Glyph.Warn
-	case slices.Contains(s.Peers, id):
+	case in.Health != model.Healthy:
+		sym, _, st := health(t, in.Health)
+		return st, sym
+	case slices.Contains(s.Peers, in.ID):
 		return t.Accent, t.Glyph.Bullet
 	}
 	return t.Text, ""
@@ -102,8 +81,7 @@ func (s *selection) peersRemark(t *widget.Theme) string {
 	if len(s.Peers) == 0 {
 		return ""
 	}
-	mark := ternary(s.ring.IsHealthyCopy(s.in) || len(s.Critical) == 0, t.Glyph.Bullet, t.Glyph.Warn)
-	return mark + " shares keys with " + count(len(s.Peers), "instance")
+	return t.Glyph.Bullet + " shares keys with " + count(len(s.Peers), "instance")
 }
 
 // quorumLines tells which further failure would break a quorum.
@@ -122,7 +100,7 @@ func (s *selection) quorumLines(t *widget.Theme, w int) []line {
 			effects = append(effects, "queries fail")
 		}
 		text := ternary(up, "If it fails, ", "Without it, ") + strings.Join(effects, " and ") + "."
-		return wrapped(ternary(up, t.Warn, t.Bad), ternary(up, t.Glyph.Warn, t.Glyph.Bad)+" ", t.Text, text, w)
+		return wrapped(t.Bad, ternary(up, "", t.Glyph.Bad+" "), t.Text, text, w)
 	}
 	var next []string
 	if n := len(s.Critical); n > 0 {
@@ -138,9 +116,9 @@ func (s *selection) quorumLines(t *widget.Theme, w int) []line {
 	if s.QueryMargin != nil && *s.QueryMargin == 0 {
 		next = append(next, ternary(s.ring.ZoneAware, "any instance in another zone", "any instance")+" breaks queries")
 	}
-	text := ternary(up, "It can fail. After that, losing ", "Now losing ") + strings.Join(next, ", and ") + "."
+	text := ternary(up, "The ring can lose it. After that, losing ", "Now losing ") + strings.Join(next, ", and ") + "."
 	if len(next) == 0 {
-		text = ternary(up, "It can fail, and so can any one other instance.", "Any one other instance can still fail.")
+		text = "The ring can " + ternary(up, "lose it, and", "still lose") + " any one other instance."
 	}
 	safe := up || len(next) == 0
 	return wrapped(ternary(safe, t.Good, t.Warn), ternary(safe, t.Glyph.Good, t.Glyph.Warn)+" ", t.Text, text, w)

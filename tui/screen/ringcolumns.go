@@ -70,8 +70,11 @@ func (r *Ring) instanceFields(ring *model.Ring, now time.Time, bars bool) fields
 		column: column{title: "OWNS", keep: 85,
 			width: max(ternary(bars, ownsBarWidth, ownsWidth), ternary(readOnly, len("read-only"), 0))},
 		draw:    func(c widget.Canvas, in row) { ownsCell(c, in, ring) },
-		compare: func(a, b row) int { return cmp.Compare(b.Ownership, a.Ownership) },
+		compare: func(a, b row) int { return cmp.Compare(b.EffectiveOwnership, a.EffectiveOwnership) },
 	}}
+	if ring.Tokens == 0 && len(ring.Instances) > 0 { // both columns would be empty
+		all = slices.DeleteFunc(all, func(f field[row]) bool { return f.title == "TOKENS" || f.title == "OWNS" })
+	}
 	all = append(all, loadFields(r.scene, r.key, func(in row) string { return in.ID })...)
 	all = append(all, fields[row]{{
 		column: column{title: "ADDRESS", width: widest(7, 28, func(in row) string { return in.Addr }), keep: 10, wide: true},
@@ -121,16 +124,6 @@ func podText(t *widget.Theme, p *model.Pod, now time.Time) (widget.Style, string
 	return t.Dim, "running, " + count(p.Restarts, "restart")
 }
 
-// zoneMean returns the mean ownership in the zone of an instance.
-func zoneMean(ring *model.Ring, in *model.Instance) float64 {
-	for i := range ring.Zones {
-		if ring.Zones[i].Name == in.Zone {
-			return ring.Zones[i].Spread.Mean
-		}
-	}
-	return ring.Spread.Mean
-}
-
 // ownsCell draws ownership, with a bar if there is room. A full bar is twice the mean.
 func ownsCell(c widget.Canvas, in *model.Instance, ring *model.Ring) {
 	t := c.Theme
@@ -142,10 +135,10 @@ func ownsCell(c widget.Canvas, in *model.Instance, ring *model.Ring) {
 		c.Text(0, 0, t.Faint, "-")
 		return
 	}
-	mean := zoneMean(ring, in)
-	hot := mean > 0 && in.Ownership > viewmodel.HotAbove*mean
-	c.In(0, 0, ownsWidth, ternary(hot, t.Hot, t.Text), percent(in.Ownership)+ternary(hot, t.Glyph.Up, ""))
+	owns, mean := in.EffectiveOwnership, ring.MeanOwnership(in)
+	hot := mean > 0 && owns > viewmodel.HotAbove*mean
+	c.In(0, 0, ownsWidth, ternary(hot, t.Hot, t.Text), percent(owns)+ternary(hot, t.Glyph.Up, ""))
 	if c.W >= ownsBarWidth {
-		c.Bar(ownsWidth+1, 0, c.W-ownsWidth-1, in.Ownership/(2*max(mean, 0.001)), ternary(hot, t.Hot, t.Accent))
+		c.Bar(ownsWidth+1, 0, c.W-ownsWidth-1, owns/(2*max(mean, 0.001)), ternary(hot, t.Hot, t.Accent))
 	}
 }

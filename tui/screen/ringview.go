@@ -15,7 +15,7 @@ const (
 	boxSides = 4
 )
 
-// View draws the replication, the table, the selected instance and, if there is room, the drawing beside them.
+// View draws the copies and the margin, the table, the selected instance, and the picture beside or below them.
 func (r *Ring) View(c widget.Canvas, env Env) {
 	ring, m := findRing(r.scene, r.key)
 	if ring == nil {
@@ -23,22 +23,43 @@ func (r *Ring) View(c widget.Canvas, env Env) {
 		return
 	}
 	drawVerdict(c, ring.Verdict, ring.Name, ternary(ring.Verdict == model.OK, quorumText(ring), ring.Problem))
-	replication := replicationLines(c.Theme, r.scene, ring, c.W-2)
+	pic := newPicture(c.Theme, r.scene, r.key)
+	replication := replicationLines(c.Theme, r.scene, ring, pic, c.W-2)
 	drawLines(c.Below(1).Inset(1), replication)
-
 	body := c.Below(1 + len(replication))
-	table := r.instanceFields(ring, env.Now, false).width(keepLoad) + boxSides
-	side := min(mapWidth(body), max(body.W-table, minMapWidth))
-	switch {
-	case m != nil && side > 0 && (r.byToken || !r.onMap):
-		r.left(body.Sub(0, 0, body.W-side, body.H), ring, m, env, false)
-		r.drawing(body.Sub(body.W-side, 0, side, body.H), ring, m)
-	case m != nil && r.onMap:
-		r.drawing(body, ring, m)
-		drawFailures(body, "instance", failedInstances(ring))
-	default:
-		r.left(body, ring, m, env, m != nil)
+	if pic != nil && r.selected() >= 0 {
+		pic.chosen = func(id string) bool { return r.marks[id] || id == ring.Instances[r.selected()].ID }
 	}
+
+	room := max(body.W-r.instanceFields(ring, env.Now, false).width(keepLoad)-boxSides, minMapWidth)
+	beside := func(side int) (left, right widget.Canvas) {
+		return body.Sub(0, 0, body.W-side, body.H), body.Sub(body.W-side, 0, side, body.H)
+	}
+	switch {
+	case m != nil && r.byToken && mapWidth(body) > 0:
+		left, right := beside(min(mapWidth(body), room))
+		r.left(left, ring, m, env, nil)
+		r.tokenOrder(right, ring, m)
+	case m != nil && r.byToken && r.onMap:
+		r.tokenOrder(body, ring, m)
+		drawFailures(body, "instance", failedInstances(ring))
+	case pic != nil && r.onMap:
+		pic.draw(pictureBox(body, pic), pic.Missing()...)
+		drawFailures(body, "instance", failedInstances(ring))
+	case pic.sideWidth(body) > 0:
+		left, right := beside(min(pic.sideWidth(body), room))
+		r.left(left, ring, m, env, nil)
+		pic.draw(pictureBox(right, pic), pic.Missing()...)
+	default:
+		r.left(body, ring, m, env, pic)
+	}
+}
+
+// pictureTitle is the title of the picture of a ring, and tokenHint its remark if the ring has tokens.
+const pictureTitle, tokenHint = "One track for each copy", "o token order"
+
+func pictureBox(c widget.Canvas, pic *picture) widget.Canvas {
+	return c.Box(pictureTitle, ternary(pic.OfPartitionRing(), "", tokenHint)).Inset(1)
 }
 
 // drawVerdict draws the first line of a ring.
@@ -50,9 +71,8 @@ func drawVerdict(c widget.Canvas, v model.Verdict, name, text string) {
 	head.In(x+2, 0, head.W-x-2, c.Theme.Text, text)
 }
 
-// left stacks the table and the boxes below it. The selected instance always has its first lines. The table comes next,
-// then the other boxes, and the selected instance takes the rest.
-func (r *Ring) left(c widget.Canvas, ring *model.Ring, m *viewmodel.Map, env Env, strips bool) {
+// left stacks the bands, unless they are nil, the table and the boxes about the selected instance and the ring.
+func (r *Ring) left(c widget.Canvas, ring *model.Ring, m *viewmodel.Map, env Env, bands *picture) {
 	if r.selected() < 0 {
 		r.instances(c, ring, nil, env)
 		return
@@ -62,35 +82,22 @@ func (r *Ring) left(c widget.Canvas, ring *model.Ring, m *viewmodel.Map, env Env
 	if replicates {
 		s.Overlap = m.Overlaps.Of(r.selected())
 	}
-	least := boxEdges + ternary(c.H >= 26, 4, 2)
-	tableH := min(len(r.rows)+1+boxEdges, c.H-least)
-	r.instances(c.Top(tableH), ring, s, env)
-	c = c.Below(tableH)
-	takeBottom := func(h int) (box widget.Canvas, fits bool) {
-		if c.H-h < least {
-			return box, false
-		}
-		box, c = c.Below(c.H-h), c.Top(c.H-h)
-		return box, true
+	lines := r.selectionLines(c.Theme, s, replicates, env, c.W-boxSides)
+	// In a small window the selected instance gives way to the table. In others it always has its first lines.
+	selected := panel{least: boxEdges + 1, want: boxEdges + len(lines), rank: extra, grows: true,
+		draw: func(c widget.Canvas) { drawLines(c.Box(s.in.ID, s.peersRemark(c.Theme)).Inset(1), lines) }}
+	if c.H >= 22 {
+		selected.least, selected.rank = boxEdges+ternary(c.H >= 26, 4, 2), 2
 	}
-	if rows := stripRows(ring); strips && len(rows) > 0 {
-		if box, fits := takeBottom(len(rows) + boxEdges); fits {
-			r.dial(c.Theme, ring, m).drawStrips(box.Box("Owners", "! at risk, X no quorum").Inset(1), rows)
-		}
+	var zones panel
+	if h := boxEdges + 1 + len(ring.Zones); len(ring.Zones) > 1 {
+		zones = panel{least: h, want: h, rank: extra + 1, draw: func(c widget.Canvas) {
+			drawZones(c.Box("Zones", count(len(ring.Zones), "zone")).Inset(1), ring, r.scene)
+		}}
 	}
-	least = boxEdges + 5
-	if len(ring.Zones) > 1 {
-		if box, fits := takeBottom(len(ring.Zones) + 1 + boxEdges); fits {
-			drawZones(box.Box("Zones", count(len(ring.Zones), "zone")).Inset(1), ring, r.scene)
-		}
-	}
-	if env.hasTraffic() {
-		if box, fits := takeBottom(trafficHeight); fits {
-			drawTraffic(box, env.Traffic)
-		}
-	}
-	in := c.Box(s.in.ID, s.peersRemark(c.Theme)).Inset(1)
-	drawLines(in, r.selectionLines(c.Theme, s, replicates, env, in.W))
+	drawStack(c, bands.bandsPanel(pictureTitle, ternary(m == nil, "", tokenHint), c.W, 1),
+		tablePanel(len(r.rows), 2, 0, func(c widget.Canvas) { r.instances(c, ring, s, env) }),
+		selected, zones, env.trafficPanel(extra+2))
 }
 
 // minMapWidth is the width that the drawing keeps beside a table with long names.
@@ -112,27 +119,21 @@ func (r *Ring) missing(c widget.Canvas) {
 	Notice(c, c.Theme.Strong, "ring "+r.key+" no longer exists", "Press n for the next ring, 1 for the overview.")
 }
 
-// quorumText describes how many failures the ring tolerates.
+// quorumText describes a ring without a problem.
 func quorumText(ring *model.Ring) string {
-	q := ring.Write
 	switch {
-	case q == nil && ring.Tokens > 0 && len(ring.Instances) == 1:
+	case ring.Unused:
+		return count(len(ring.Instances), "instance") + "; the ring is not in use"
+	case ring.Write != nil:
+		return "all keys have a write quorum"
+	case ring.Read != nil:
+		return "all keys can be read"
+	case ring.Tokens > 0 && len(ring.Instances) == 1:
 		return "one instance does all the work"
-	case q == nil && ring.Tokens > 0:
+	case ring.Tokens > 0:
 		return count(len(ring.Instances), "instance") + " share the work; keys are not replicated"
-	case q == nil:
-		return count(len(ring.Instances), "instance") + "; this ring stores no keys"
-	case q.Error != "":
-		return "quorum unknown: " + q.Error
-	case q.Margin < 0:
-		return percent(q.Without) + " of the keys have no write quorum"
-	case q.Margin == 0:
-		return "all keys have a write quorum, but one more failure can break it"
-	case q.ZoneMargin > 0:
-		return "all keys have a write quorum; " + count(q.ZoneMargin, "more zone") + " can fail"
-	default:
-		return "all keys have a write quorum; " + count(q.Margin, "more instance") + " can fail"
 	}
+	return count(len(ring.Instances), "instance") + "; this ring stores no keys"
 }
 
 func failedInstances(ring *model.Ring) (ids []string) {
@@ -174,7 +175,7 @@ func (r *Ring) instances(c widget.Canvas, ring *model.Ring, s *selection, env En
 	r.list.Draw(in.Below(1), len(r.rows), func(line widget.Canvas, i int) {
 		inst := &ring.Instances[r.rows[i]]
 		table.drawRow(line, inst)
-		st, mark := s.peerMark(c.Theme, inst.ID)
+		st, mark := s.peerMark(c.Theme, inst)
 		if r.marks[inst.ID] {
 			st, mark = c.Theme.Marked, c.Theme.Glyph.Mark
 		}

@@ -105,18 +105,6 @@ func (s *Services) Hints() []Hint {
 		[]Hint{{"v", "view its traces"}, {"8", "all traces"}, {"/", "query"}, {"d", "range"}, {"r", "query again"}})
 }
 
-var serviceColumns = []column{
-	{width: 14, grow: true, keep: always},
-	{title: "RATE", width: 7, right: true, keep: 80},
-	{width: trendWidth, keep: 10},
-	{title: "ERRORS", width: 6, right: true, keep: always},
-	{width: trendWidth, keep: 20},
-	{title: "P50", width: 6, right: true, keep: 30},
-	{title: "P95", width: 6, right: true, keep: always},
-	{width: trendWidth, keep: 70},
-	{title: "CHANGE", width: 16, grow: true, keep: 40},
-}
-
 // trendWidth holds the steps of a range.
 const trendWidth = 12
 
@@ -147,44 +135,62 @@ func (s *Services) View(c widget.Canvas, _ Env) {
 		Notice(in, c.Theme.Strong, "no spans", "Press d for another time range, or select a tenant with :tenant NAME.")
 		return
 	}
-	cols := slices.Clone(serviceColumns)
-	cols[0].title = noun
-	at := place(cols, in.W-3, false)
-	heads(in.Sub(2, 0, in.W-2, 1), cols, at)
-	s.list.Draw(in.Below(1), len(s.result.Rows), func(line widget.Canvas, i int) {
-		for _, p := range at {
-			s.cell(line.Sub(2+p.x, 0, p.w, 1), p.index, &s.result.Rows[i])
-		}
-	})
+	s.fields(noun).layPlain(in.W, false).drawList(in, &s.list, len(s.result.Rows),
+		func(i int) *explore.Service { return &s.result.Rows[i] })
 }
 
-func (s *Services) cell(c widget.Canvas, column int, row *explore.Service) {
-	t, worse := c.Theme, row.Worse != nil
-	errors := ternary(worse && row.Worse.Failing, t.Bad, t.Text)
-	duration := ternary(worse && !row.Worse.Failing, t.Warn, t.Text)
-	switch column {
-	case 0:
-		marked := s.Origins.of(row.Name) != nil || (s.Origins == nil && worse)
-		c.In(0, 0, c.W, ternary(marked, t.Warn, t.Strong), ternary(marked, t.Glyph.Warn+" ", "")+row.Name)
-	case 1:
-		c.Right(0, 0, c.W, t.Text, rate(row.Rate))
-	case 2:
-		c.Spark(0, 0, c.W, s.trend(row.SpansOverTime), t.Dim)
-	case 3:
-		c.Right(0, 0, c.W, errors, percent(100*float64(row.Errors)/float64(row.Spans)))
-	case 4:
-		c.Spark(0, 0, c.W, s.trend(row.ErrorsOverTime), ternary(errors == t.Text, t.Dim, errors))
-	case 5:
-		c.Right(0, 0, c.W, t.Text, tracetree.FormatDuration(row.P50))
-	case 6:
-		c.Right(0, 0, c.W, duration, tracetree.FormatDuration(row.P95))
-	case 7:
-		c.Spark(0, 0, c.W, s.trend(row.P95OverTime), ternary(duration == t.Text, t.Dim, duration))
-	case 8:
-		if worse {
-			c.In(0, 0, c.W, t.Warn, row.Worse.String())
-		}
+// fields returns the columns. noun is the title of the first.
+func (s *Services) fields(noun string) fields[*explore.Service] {
+	type row = *explore.Service
+	errors := func(t *widget.Theme, r row) widget.Style {
+		return ternary(r.Worse != nil && r.Worse.Failing, t.Bad, t.Text)
 	}
+	slow := func(t *widget.Theme, r row) widget.Style {
+		return ternary(r.Worse != nil && !r.Worse.Failing, t.Warn, t.Text)
+	}
+	spark := func(c widget.Canvas, points []explore.Point, st widget.Style) {
+		c.Spark(0, 0, c.W, s.trend(points), ternary(st == c.Theme.Text, c.Theme.Dim, st))
+	}
+	return fields[row]{{
+		column: column{title: noun, width: 14, grow: true, keep: always},
+		cell: func(t *widget.Theme, r row) (widget.Style, string) {
+			marked := s.Origins.of(r.Name) != nil || (s.Origins == nil && r.Worse != nil)
+			return ternary(marked, t.Warn, t.Strong), ternary(marked, t.Glyph.Warn+" ", "") + r.Name
+		},
+	}, {
+		column: column{title: "RATE", width: 7, right: true, keep: 80},
+		cell:   func(t *widget.Theme, r row) (widget.Style, string) { return t.Text, rate(r.Rate) },
+	}, {
+		column: column{width: trendWidth, keep: 10},
+		draw:   func(c widget.Canvas, r row) { spark(c, r.SpansOverTime, c.Theme.Text) },
+	}, {
+		column: column{title: "ERRORS", width: 6, right: true, keep: always},
+		cell: func(t *widget.Theme, r row) (widget.Style, string) {
+			return errors(t, r), percent(100 * float64(r.Errors) / float64(r.Spans))
+		},
+	}, {
+		column: column{width: trendWidth, keep: 20},
+		draw:   func(c widget.Canvas, r row) { spark(c, r.ErrorsOverTime, errors(c.Theme, r)) },
+	}, {
+		column: column{title: "P50", width: 6, right: true, keep: 30},
+		cell:   func(t *widget.Theme, r row) (widget.Style, string) { return t.Text, tracetree.FormatDuration(r.P50) },
+	}, {
+		column: column{title: "P95", width: 6, right: true, keep: always},
+		cell: func(t *widget.Theme, r row) (widget.Style, string) {
+			return slow(t, r), tracetree.FormatDuration(r.P95)
+		},
+	}, {
+		column: column{width: trendWidth, keep: 70},
+		draw:   func(c widget.Canvas, r row) { spark(c, r.P95OverTime, slow(c.Theme, r)) },
+	}, {
+		column: column{title: "CHANGE", width: 16, grow: true, keep: 40},
+		cell: func(t *widget.Theme, r row) (widget.Style, string) {
+			if r.Worse == nil {
+				return t.Text, ""
+			}
+			return t.Warn, r.Worse.String()
+		},
+	}}
 }
 
 // trend returns the values of the last steps in millionths.

@@ -64,7 +64,7 @@ func TestWords(t *testing.T) {
 			t.Errorf("grouped(%d) = %q, want %q", n, got, want)
 		}
 	}
-	for f, want := range map[float64]string{0: "0%", 0.01: "<0.1%", 12.34: "12.3%", 99.99: "100%"} {
+	for f, want := range map[float64]string{0: "0%", 0.01: "<0.1%", 12.34: "12.3%", 99.99: ">99.9%"} {
 		if got := percent(f); got != want {
 			t.Errorf("percent(%v) = %q, want %q", f, got, want)
 		}

@@ -129,38 +129,58 @@ func (t *Tenants) tenantTable(c widget.Canvas) {
 		widest, reasons = max(widest, len(t.all[i].ID)), max(reasons, len(t.all[i].Reason()))
 	}
 	first := t.all[t.rows[0]]
-	cols := []column{
-		{title: "TENANT", width: min(widest, c.W/3), keep: always},
-		{title: load.Title(cmp.Or(t.parts[first.ID].Unit, first.Unit)), width: 10, right: true, keep: always},
-		{title: "SHARE", width: 7, right: true, keep: 95, wide: t.instance == ""},
-		{title: "REFUSED", width: 8, right: true, keep: 90},
-		{title: "REASON", width: min(reasons, 24), keep: 50},
-		{title: "LIMIT", width: 7, right: true, keep: 80},
-		{title: "NEAREST", width: 28, keep: 10},
-		{title: "SHARD", width: 7, right: true, keep: 70},
-		{title: "STORED", width: 7, right: true, keep: 40},
-	}
-	byName := load.Orders[t.order] == "tenant"
-	cols[[]int{1, 3, 5, 8, 0}[t.order]].sorted = ternary(byName, 1, -1) * t.direction()
-	at, th := place(cols, c.W-3, false), c.Theme
-	heads(c.Sub(2, 0, c.W-2, 1), cols, at)
-	t.list.Draw(c.Below(1), len(t.rows), func(line widget.Canvas, i int) {
-		x := t.all[t.rows[i]]
-		part, here := t.parts[x.ID]
-		limit, refused := ternary(here, part.Limit, x.Limit), ternary(x.Reason() == "", th.Dim, th.Bad)
-		cells := []widget.Span{{Style: th.Strong, Text: x.ID},
-			{Style: th.Text, Text: ternary(here, part.RateText(), x.RateText())}, {Style: th.Text, Text: part.PercentText()},
-			{Style: refused, Text: load.Cell(x.Refused, "")}, {Style: refused, Text: cmp.Or(x.Reason(), "-")},
-			limitSpan(th, limit), {Style: th.Dim, Text: limit.Key()}, {Style: th.Text, Text: x.ShardText()},
-			{Style: th.Dim, Text: load.Cell(x.StoredBytes, "B")}}
-		for _, p := range at {
-			if cell := cells[p.index]; cols[p.index].right {
-				line.Right(2+p.x, 0, p.w, cell.Style, cell.Text)
-			} else {
-				line.In(2+p.x, 0, p.w, cell.Style, cell.Text)
-			}
+	type row = *load.Tenant
+	sorted := func(order string) int {
+		if load.Orders[t.order] != order {
+			return 0
 		}
-	})
+		return ternary(order == "tenant", 1, -1) * t.direction()
+	}
+	limit := func(x row) *load.Usage {
+		if part, here := t.parts[x.ID]; here {
+			return part.Limit
+		}
+		return x.Limit
+	}
+	refused := func(th *widget.Theme, x row) widget.Style { return ternary(x.Reason() == "", th.Dim, th.Bad) }
+	fields[row]{{
+		column: column{title: "TENANT", width: min(widest, c.W/3), keep: always, sorted: sorted("tenant")},
+		cell:   func(th *widget.Theme, x row) (widget.Style, string) { return th.Strong, x.ID },
+	}, {
+		column: column{title: load.Title(cmp.Or(t.parts[first.ID].Unit, first.Unit)), width: 10, right: true,
+			keep: always, sorted: sorted("rate")},
+		cell: func(th *widget.Theme, x row) (widget.Style, string) {
+			part, here := t.parts[x.ID]
+			return th.Text, ternary(here, part.RateText(), x.RateText())
+		},
+	}, {
+		column: column{title: "SHARE", width: 7, right: true, keep: 95, wide: t.instance == ""},
+		cell: func(th *widget.Theme, x row) (widget.Style, string) {
+			part := t.parts[x.ID]
+			return th.Text, part.PercentText()
+		},
+	}, {
+		column: column{title: "REFUSED", width: 8, right: true, keep: 90, sorted: sorted("refused")},
+		cell:   func(th *widget.Theme, x row) (widget.Style, string) { return refused(th, x), load.Cell(x.Refused, "") },
+	}, {
+		column: column{title: "REASON", width: min(reasons, 24), keep: 50},
+		cell:   func(th *widget.Theme, x row) (widget.Style, string) { return refused(th, x), cmp.Or(x.Reason(), "-") },
+	}, {
+		column: column{title: "LIMIT", width: 7, right: true, keep: 80, sorted: sorted("limit")},
+		cell: func(th *widget.Theme, x row) (widget.Style, string) {
+			span := limitSpan(th, limit(x))
+			return span.Style, span.Text
+		},
+	}, {
+		column: column{title: "NEAREST", width: 28, keep: 10},
+		cell:   func(th *widget.Theme, x row) (widget.Style, string) { return th.Dim, limit(x).Key() },
+	}, {
+		column: column{title: "SHARD", width: 7, right: true, keep: 70},
+		cell:   func(th *widget.Theme, x row) (widget.Style, string) { return th.Text, x.ShardText() },
+	}, {
+		column: column{title: "STORED", width: 7, right: true, keep: 40, sorted: sorted("stored")},
+		cell:   func(th *widget.Theme, x row) (widget.Style, string) { return th.Dim, load.Cell(x.StoredBytes, "B") },
+	}}.layPlain(c.W, false).drawList(c, &t.list, len(t.rows), func(i int) row { return t.all[t.rows[i]] })
 }
 
 // explain draws the problems of a tenant, and its load on its busiest instances.

@@ -354,49 +354,40 @@ func alert(c widget.Canvas, title, text string) widget.Canvas {
 	return c.Below(max(len(lines), 1))
 }
 
-var traceColumns = []column{
-	{title: "START", width: 8, keep: 90},
-	{title: "SERVICE", width: 12, grow: true, keep: 80},
-	{title: "NAME", width: 16, grow: true, keep: always},
-	{title: "DURATION", width: 8, right: true, keep: always},
-	{title: "", width: 10, keep: 10},
-	{title: "SPANS", width: 6, right: true, keep: 50},
-	{title: "ERRORS", width: 6, right: true, keep: 95},
-	{title: "TRACE", width: 32, keep: 20},
-}
-
 func (t *Traces) rows(c widget.Canvas) {
-	th, traces, cols, layout := c.Theme, t.results.Traces, slices.Clone(traceColumns), time.TimeOnly
+	type row = *traceclient.Summary
+	traces, layout := t.results.Traces, time.TimeOnly
 	if searchRanges[t.within] >= 24*time.Hour {
 		layout = "01-02 15:04:05"
 	}
-	if cols[0].width = len(layout); c.W < 124 {
-		cols[len(cols)-1].width = 8
-	}
-	longest := slices.MaxFunc(traces, func(a, b traceclient.Summary) int { return cmp.Compare(a.Duration, b.Duration) }).Duration
-	at := place(cols, c.W-3, false)
-	heads(c.Sub(2, 0, c.W-2, 1), cols, at)
-	t.list.Draw(c.Below(1), len(traces), func(line widget.Canvas, i int) {
-		s, line := &traces[i], line.Sub(2, 0, line.W-2, 1)
-		for _, p := range at {
-			switch p.index {
-			case 0:
-				line.In(p.x, 0, p.w, th.Dim, s.Start.Local().Format(layout))
-			case 1:
-				line.In(p.x, 0, p.w, th.Text, s.Service)
-			case 2:
-				line.In(p.x, 0, p.w, th.Strong, s.Name)
-			case 3:
-				line.Right(p.x, 0, p.w, th.Text, s.Duration.String())
-			case 4:
-				line.Bar(p.x, 0, p.w, float64(s.Duration)/float64(max(longest, 1)), th.Accent)
-			case 5:
-				line.Right(p.x, 0, p.w, th.Dim, grouped(s.Spans))
-			case 6:
-				line.Right(p.x, 0, p.w, th.Bad, ternary(s.Errors > 0, th.Glyph.Bad+" "+grouped(s.Errors), ""))
-			case 7:
-				line.In(p.x, 0, p.w, th.Dim, s.ID)
-			}
-		}
-	})
+	longest := slices.MaxFunc(traces, func(a, b traceclient.Summary) int { return cmp.Compare(a.Duration, b.Duration) })
+	fields[row]{{
+		column: column{title: "START", width: len(layout), keep: 90},
+		cell:   func(th *widget.Theme, s row) (widget.Style, string) { return th.Dim, s.Start.Local().Format(layout) },
+	}, {
+		column: column{title: "SERVICE", width: 12, grow: true, keep: 80},
+		cell:   func(th *widget.Theme, s row) (widget.Style, string) { return th.Text, s.Service },
+	}, {
+		column: column{title: "NAME", width: 16, grow: true, keep: always},
+		cell:   func(th *widget.Theme, s row) (widget.Style, string) { return th.Strong, s.Name },
+	}, {
+		column: column{title: "DURATION", width: 8, right: true, keep: always},
+		cell:   func(th *widget.Theme, s row) (widget.Style, string) { return th.Text, s.Duration.String() },
+	}, {
+		column: column{width: 10, keep: 10},
+		draw: func(c widget.Canvas, s row) {
+			c.Bar(0, 0, c.W, float64(s.Duration)/float64(max(longest.Duration, 1)), c.Theme.Accent)
+		},
+	}, {
+		column: column{title: "SPANS", width: 6, right: true, keep: 50},
+		cell:   func(th *widget.Theme, s row) (widget.Style, string) { return th.Dim, grouped(s.Spans) },
+	}, {
+		column: column{title: "ERRORS", width: 6, right: true, keep: 95},
+		cell: func(th *widget.Theme, s row) (widget.Style, string) {
+			return th.Bad, ternary(s.Errors > 0, th.Glyph.Bad+" "+grouped(s.Errors), "")
+		},
+	}, {
+		column: column{title: "TRACE", width: ternary(c.W < 124, 8, 32), keep: 20},
+		cell:   func(th *widget.Theme, s row) (widget.Style, string) { return th.Dim, s.ID },
+	}}.layPlain(c.W, false).drawList(c, &t.list, len(traces), func(i int) row { return &traces[i] })
 }

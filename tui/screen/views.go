@@ -156,14 +156,35 @@ func drawGroups(c widget.Canvas, a *model.Agreement) {
 	}
 }
 
-var disputeColumns = []column{
-	{title: "RING", width: 11, grow: true, keep: 40},
-	{title: "SUBJECT", width: 20, grow: true, keep: always},
-	{title: "FIELD", width: 9, keep: 80},
-	{title: "MOST SEE", width: 10, grow: true, keep: 70},
-	{title: "MEMBER", width: 12, grow: true, keep: 60},
-	{title: "SEES", width: 10, grow: true, keep: always},
-	{title: "BEHIND", width: 6, keep: 30},
+// disputeFields returns the columns of the table of differences.
+func disputeFields() fields[*viewmodel.Dispute] {
+	type row = *viewmodel.Dispute
+	return fields[row]{{
+		column: column{title: "RING", width: 11, grow: true, keep: 40},
+		cell:   func(t *widget.Theme, d row) (widget.Style, string) { return t.Dim, d.Ring },
+	}, {
+		column: column{title: "SUBJECT", width: 20, grow: true, keep: always},
+		cell: func(t *widget.Theme, d row) (widget.Style, string) {
+			return t.Strong, ternary(d.Kind == "instance", d.ID, strings.TrimSpace(d.Kind+" "+d.ID))
+		},
+	}, {
+		column: column{title: "FIELD", width: 9, keep: 80},
+		cell:   func(t *widget.Theme, d row) (widget.Style, string) { return t.Text, d.Field },
+	}, {
+		column: column{title: "MOST SEE", width: 10, grow: true, keep: 70},
+		cell:   func(t *widget.Theme, d row) (widget.Style, string) { return t.Text, d.A },
+	}, {
+		column: column{title: "MEMBER", width: 12, grow: true, keep: 60},
+		cell:   func(t *widget.Theme, d row) (widget.Style, string) { return t.Warn, humanize.List(d.Members, 2) },
+	}, {
+		column: column{title: "SEES", width: 10, grow: true, keep: always},
+		cell:   func(t *widget.Theme, d row) (widget.Style, string) { return t.Warn, d.B },
+	}, {
+		column: column{title: "BEHIND", width: 6, keep: 30},
+		cell: func(t *widget.Theme, d row) (widget.Style, string) {
+			return t.Dim, map[string]string{"a": "most", "b": "member"}[d.Behind]
+		},
+	}}
 }
 
 func (v *Views) differences(c widget.Canvas, p *viewmodel.Poll) {
@@ -177,30 +198,12 @@ func (v *Views) differences(c widget.Canvas, p *viewmodel.Poll) {
 		Notice(in, c.Theme.Good, c.Theme.Glyph.Good+" no differences", "Heartbeats are ignored; small differences are normal.")
 		return
 	}
-	at := place(disputeColumns, in.W-3, true)
-	heads(in.Sub(2, 0, in.W-2, 1), disputeColumns, at)
-	rows := in.Below(1)
-	if rows.H > 9 {
-		v.explain(rows.Below(rows.H-4), p)
-		rows = rows.Top(rows.H - 5)
+	if in.H > 10 {
+		v.explain(in.Below(in.H-4), p)
+		in = in.Top(in.H - 5)
 	}
-	v.list.Draw(rows, len(v.rows), func(line widget.Canvas, i int) {
-		for _, pl := range at {
-			disputeCell(line.Sub(2, 0, line.W-2, 1), pl, &p.Disputes[v.rows[i]])
-		}
-	})
-}
-
-func disputeCell(c widget.Canvas, pl placed, d *viewmodel.Dispute) {
-	t := c.Theme
-	subject := d.ID
-	if d.Kind != "instance" {
-		subject = strings.TrimSpace(d.Kind + " " + d.ID)
-	}
-	behind := map[string]string{"a": "most", "b": "member"}[d.Behind]
-	text := [...]string{d.Ring, subject, d.Field, d.A, humanize.List(d.Members, 2), d.B, behind}[pl.index]
-	st := [...]widget.Style{t.Dim, t.Strong, t.Text, t.Text, t.Warn, t.Warn, t.Dim}[pl.index]
-	c.In(pl.x, 0, pl.w, st, text)
+	disputeFields().layPlain(in.W, true).drawList(in, &v.list, len(v.rows),
+		func(i int) *viewmodel.Dispute { return &p.Disputes[v.rows[i]] })
 }
 
 // explain describes the selected difference in full.

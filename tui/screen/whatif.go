@@ -11,6 +11,7 @@ import (
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/humanize"
 	"github.com/ringctl/ringctl/internal/shell"
+	"github.com/ringctl/ringctl/internal/tracks"
 	"github.com/ringctl/ringctl/tui/viewmodel"
 	"github.com/ringctl/ringctl/tui/widget"
 )
@@ -24,6 +25,7 @@ type WhatIf struct {
 	stopped map[string]bool
 	// result is the simulation for the current scene; nil until it is needed.
 	result *viewmodel.Impact
+	after  *tracks.Picture // belongs to result
 }
 
 // Show sets the data to draw.
@@ -142,52 +144,47 @@ func (w *WhatIf) Hints() []Hint {
 		{"n", "next ring"}, {"y", "copy command"}}
 }
 
-// View draws the instances, the ring without the stopped ones, and the result.
+// View draws the instances, the ring with and without the stopped ones, and the result.
 func (w *WhatIf) View(c widget.Canvas, _ Env) {
 	ring := w.ring()
 	if ring == nil {
 		Notice(c, c.Theme.Strong, "no rings yet", "A ring appears here when its first instance registers.")
 		return
 	}
+	now := newPicture(c.Theme, w.scene, w.key)
 	if w.result == nil {
 		w.result = viewmodel.Simulate(w.scene, w.key, w.stopped)
+		if now != nil {
+			w.after = now.Stopping(w.stopped)
+		}
 	}
 	w.headline(c.Top(2).Inset(1), ring)
 	body := c.Below(2)
-	side := mapWidth(body)
-	if w.result.Map == nil {
-		side = 0
+	results := w.resultLines(c.Theme, body.W)
+	panels := []panel{
+		{least: boxEdges + 3, want: boxEdges + len(w.rows), grows: true, draw: func(c widget.Canvas) { w.instances(c, ring) }},
+		{least: boxEdges + len(results), want: boxEdges + len(results), rank: 2,
+			draw: func(c widget.Canvas) { drawLines(c.Box("Result", "").Inset(1), w.resultLines(c.Theme, c.W)) }},
 	}
-	left := body.Sub(0, 0, body.W-side, body.H)
-	h := min(8+2*len(w.result.Partitions), left.H/2)
-	w.instances(left.Top(left.H-h), ring)
-	w.results(left.Below(left.H - h))
-	if side > 0 {
-		in := body.Sub(body.W-side, 0, side, body.H).Box("Simulated ring", "")
-		after := withoutStopped(ring, w.stopped)
-		after.Verdict, _ = w.verdict()
-		d := dial{m: w.result.Map, ring: after, scene: w.scene, theme: c.Theme, focus: -1, pointer: -1}
-		d.drawShares(in.Top(in.H - legendHeight))
-		d.legend(&flow{c: in.Below(in.H - legendHeight).Inset(1)}, false)
+	if now == nil {
+		drawStack(body, panels...)
+		return
 	}
+	after := *now
+	after.Picture = w.after
+	if side := min(body.W-whatIfWidth, body.H+besideWidth+16); now.fitsCircle(min(body.H-2*boxEdges, side-besideWidth-6)) {
+		right := body.Sub(body.W-side, 0, side, body.H)
+		now.draw(right.Top(right.H/2).Box("Now", "").Inset(1), append(now.Missing(), now.CopiesFact())...)
+		after.draw(right.Below(right.H/2).Box("After", "simulated").Inset(1), append(after.Missing(), after.CopiesFact())...)
+		drawStack(body.Sub(0, 0, body.W-side, body.H), panels...)
+		return
+	}
+	drawStack(body, slices.Insert(panels, 1, now.bandsPanel("Now", "", body.W, 1),
+		after.bandsPanel("After", "simulated", body.W, 0))...)
 }
 
-// withoutStopped returns the ring for drawing, with the stopped instances unhealthy.
-func withoutStopped(r *model.Ring, stopped map[string]bool) *model.Ring {
-	c := *r
-	c.Instances = slices.Clone(r.Instances)
-	c.HealthyCount, c.Write, c.Read = 0, nil, nil
-	for i := range c.Instances {
-		in := &c.Instances[i]
-		if stopped[in.ID] {
-			in.CountsForWrite, in.Health = false, model.Unhealthy
-		}
-		if in.Health == model.Healthy {
-			c.HealthyCount++
-		}
-	}
-	return &c
-}
+// whatIfWidth is the width that the list keeps beside the circles.
+const whatIfWidth = 62
 
 func (w *WhatIf) verdict() (model.Verdict, string) {
 	r := w.result
@@ -256,41 +253,39 @@ func (w *WhatIf) instance(c widget.Canvas, in *model.Instance, idW int) {
 	}
 	x := c.Text(2, 0, boxStyle, box)
 	x = c.In(x+1, 0, idW, nameStyle, in.ID)
-	x = c.In(x+2, 0, 10, t.Zone(w.scene.Zone(in.Zone)), zone(in.Zone))
+	x = c.In(x+2, 0, ternary(c.W < 70, 7, 10), t.Zone(w.scene.Zone(in.Zone)), zone(in.Zone))
 	sym, name, st := health(t, in.Health)
 	x = c.In(x+1, 0, 11, st, sym+" "+name)
-	c.In(x+1, 0, c.W-x-1, t.Dim, percent(in.Ownership))
+	c.In(x+1, 0, c.W-x-1, t.Dim, ternary(in.Tokens == 0, "", "owns "+percent(in.EffectiveOwnership)))
 }
 
-// results draws the numbers behind the verdict.
-func (w *WhatIf) results(c widget.Canvas) {
-	in := c.Box("Result", "").Inset(1)
-	r, t := w.result, c.Theme
+// resultLines returns the numbers behind the verdict, for a box of a width.
+func (w *WhatIf) resultLines(t *widget.Theme, width int) (out []line) {
+	r := w.result
 	about := ternary(r.Exact, "", "about ")
-	y := 0
-	line := func(st widget.Style, head, text string) {
-		in.In(0, y, 14, t.Dim, head)
-		in.In(14, y, in.W-14, st, text)
-		y++
+	add := func(st widget.Style, head, text string) {
+		out = append(out, clip(t, line{{Style: t.Dim, Text: fmt.Sprintf("%-14s", head)}, {Style: st, Text: text}},
+			width-boxSides))
 	}
 	if r.Map != nil {
-		in.In(0, y, 14, t.Dim, "write quorum")
-		x := in.Bar(14, y, max(min(in.W-40, 40), 0), 1-r.Lost/100, ternary(r.Lost > 0, t.Bad, t.Good))
-		in.In(x+1, y, in.W-x-1, t.Text, about+percent(100-r.Lost)+" of the keys")
-		y++
-		line(t.Text, "no margin", about+percent(r.Edge)+" of the keys")
-		if r.LostNow > 0 {
-			line(t.Warn, "already lost", about+percent(r.LostNow)+" of the keys")
-		}
-		line(t.Text, "token ranges", fmt.Sprintf("%s of %s lose their quorum", grouped(r.RangesLost), grouped(r.Ranges)))
-		line(t.Text, "worst range", strings.Join(r.Worst, ", "))
-	} else {
-		line(t.Text, "write quorum", "not applicable: this ring stores no keys")
+		add(ternary(r.Lost > 0, t.Bad, t.Good), "write quorum", about+percent(100-r.Lost)+" of the keys")
+		add(t.Text, "no margin", about+percent(r.Edge)+" of the keys")
+	}
+	if r.LostNow > 0 {
+		add(t.Warn, "already lost", about+percent(r.LostNow)+" of the keys")
+	}
+	if r.RangesLost > 0 {
+		add(t.Text, "token ranges", fmt.Sprintf("%s of %s lose their quorum", grouped(r.RangesLost), grouped(r.Ranges)))
+		add(t.Text, "worst range", strings.Join(r.Worst, ", "))
 	}
 	for _, p := range r.Partitions {
-		line(ternary(len(p.Orphaned) > 0, t.Bad, t.Text), "failing", p.Ring+": "+partitionList(p.Orphaned))
-		line(ternary(len(p.Last) > 0, t.Warn, t.Text), "no margin", p.Ring+": "+partitionList(p.Last))
+		add(ternary(len(p.Orphaned) > 0, t.Bad, t.Text), "failing", p.Ring+": "+partitionList(p.Orphaned))
+		add(ternary(len(p.Last) > 0, t.Warn, t.Text), "no margin", p.Ring+": "+partitionList(p.Last))
 	}
+	if len(out) == 0 {
+		add(t.Text, "write quorum", "not applicable: this ring stores no keys")
+	}
+	return out
 }
 
 func partitionList(ids []int32) string {

@@ -127,13 +127,8 @@ func healthOf(r *model.Ring) string {
 }
 
 func hot(r *model.Ring, in *model.Instance) bool {
-	mean := r.Spread.Mean
-	for i := range r.Zones {
-		if r.Zones[i].Name == in.Zone {
-			mean = r.Zones[i].Spread.Mean
-		}
-	}
-	return mean > 0 && in.Ownership > HotAbove*mean
+	mean := r.MeanOwnership(in)
+	return mean > 0 && in.EffectiveOwnership > HotAbove*mean
 }
 
 func (m *Map) fill() {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/load"
+	"github.com/ringctl/ringctl/internal/tracks"
 )
 
 // Scene is the data of all screens at one moment. It is immutable and can be shared.
@@ -33,7 +34,8 @@ type Scene struct {
 	// Details are those of the current screen.
 	Details Details
 
-	zones map[string]int // color index by zone
+	zones    map[string]int             // color index by zone
+	pictures map[string]*tracks.Picture // by key
 }
 
 // Poll is the result of reading the views of all members.
@@ -74,9 +76,31 @@ func Build(snap *model.Snapshot, prev *Scene) *Scene {
 			m.setOverlaps(snap.Overlaps(&snap.Rings[i]))
 		}
 	}
+	s.addPictures(prev)
 	s.addZones()
 	s.setHeadline()
 	return s
+}
+
+func (s *Scene) addPictures(prev *Scene) {
+	s.pictures = map[string]*tracks.Picture{}
+	for i := range s.Snap.Rings {
+		r := &s.Snap.Rings[i]
+		s.pictures[r.Key] = tracks.OfRing(s.Snap, r, prev.Picture(r.Key))
+	}
+	for i := range s.Snap.PartitionRings {
+		r := &s.Snap.PartitionRings[i]
+		s.pictures[r.Key] = tracks.OfPartitions(s.Snap, r)
+	}
+}
+
+// Picture returns the tracks of the ring or partition ring with a key; nil if it places no keys.
+// Not for use outside this module.
+func (s *Scene) Picture(key string) *tracks.Picture {
+	if s == nil {
+		return nil
+	}
+	return s.pictures[key]
 }
 
 func (s *Scene) setHeadline() {

@@ -78,3 +78,28 @@ func Mix(a, b Color, f float64) Color {
 	}
 	return colorRGB | out
 }
+
+// Brighter returns the other variant of one of the sixteen colors of the terminal, and any other color as it is.
+func Brighter(c Color) Color {
+	if c&^0xffffff != colorANSI {
+		return c
+	}
+	return c ^ 8
+}
+
+// IsLight reports whether dark text can be read on a 24-bit color.
+func IsLight(c Color) bool {
+	r, g, b := c>>16&0xff, c>>8&0xff, c&0xff
+	return c&^0xffffff == colorRGB && 299*r+587*g+114*b >= 100_000
+}
+
+// Ink returns black or white, whichever can be read on a background.
+func Ink(background Color) Color {
+	switch {
+	case background&^0xffffff != colorRGB:
+		return ANSI(0)
+	case IsLight(background):
+		return RGB(0x10141a)
+	}
+	return RGB(0xffffff)
+}
