@@ -12,6 +12,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/ringctl/ringctl/client"
+	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/engine/kv"
 	"github.com/ringctl/ringctl/engine/membership"
 	"github.com/ringctl/ringctl/engine/metric"
@@ -76,6 +78,9 @@ type Config struct {
 	// RecentSpans counts the spans of a trace in the recent data of this process, by component. It is nil in processes
 	// without recent data.
 	RecentSpans func(ctx context.Context, tenantID string, id trace.ID) (map[string]int, error)
+	// Outlooks reads the next steps of the partitions that are on their way out, for the View of a [Headline]. It may
+	// be nil, and may return nil.
+	Outlooks func(context.Context, *model.Snapshot) *client.Outlooks
 	// QueryHorizon is the time for which queries read recent data from the owners of an INACTIVE partition.
 	QueryHorizon time.Duration
 	// TokenFile contains the bearer token for changes; ClientCertificates also accepts verified certificates.
@@ -261,19 +266,30 @@ func (r *PartitionRing) load(ctx context.Context) (*partition.Desc, error) {
 	return d, nil
 }
 
-// partitionView returns the view of a partition ring and its owners.
-func (c *Console) partitionView(ctx context.Context, r *PartitionRing, tokens bool) (ringapi.PartitionRing, error) {
+// loadPartitions reads a partition ring and the ring of its owners.
+func (c *Console) loadPartitions(ctx context.Context, r *PartitionRing) (*partition.Desc, *ring.Desc, error) {
 	d, err := r.load(ctx)
 	if err != nil {
-		return ringapi.PartitionRing{}, err
+		return nil, nil, err
 	}
-	instances := c.rings[r.Instances]
-	owners, err := instances.load(ctx)
+	owners, err := c.rings[r.Instances].load(ctx)
+	return d, owners, err
+}
+
+// partitionView returns the view of a partition ring and its owners.
+func (c *Console) partitionView(ctx context.Context, r *PartitionRing, tokens bool) (ringapi.PartitionRing, error) {
+	d, owners, err := c.loadPartitions(ctx, r)
 	if err != nil {
 		return ringapi.PartitionRing{}, err
 	}
-	o := ringapi.PartitionOptions{Key: r.Key, Name: r.Name, Instances: instances.Key, Lookup: instances.Lookup, Tokens: tokens}
-	return ringapi.BuildPartitionRing(d, owners, o, c.now()), nil
+	return c.viewOf(r, d, owners, tokens), nil
+}
+
+func (c *Console) viewOf(r *PartitionRing, d *partition.Desc, owners *ring.Desc, tokens bool) ringapi.PartitionRing {
+	instances := c.rings[r.Instances]
+	o := ringapi.PartitionOptions{Key: r.Key, Name: r.Name, Instances: instances.Key, Lookup: instances.Lookup,
+		Tokens: tokens}
+	return ringapi.BuildPartitionRing(d, owners, o, c.now())
 }
 
 // storeError converts an error of the store.

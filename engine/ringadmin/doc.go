@@ -13,5 +13,7 @@
 // configured. Each one needs a credential, a reason and protection against forged forms, and becomes one
 // line in the audit log. edit.go contains the changes as pure functions of the ring's value.
 //
+// judge.go takes health, copies, margins and next steps from the code that ringctl uses.
+//
 // The package shows and edits the view of this process. To compare the views of several, use ringctl.
 package ringadmin

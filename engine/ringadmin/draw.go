@@ -5,207 +5,146 @@ import (
 	"math"
 	"slices"
 	"strconv"
-	"time"
+	"strings"
+	"unicode/utf8"
 
-	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/tracks"
 )
 
-// drawing is the diagram of a ring: one circle per zone, clockwise from the top.
+// drawing is the picture of a ring as the shapes of an SVG image: one track for each copy, clockwise from the top.
 type drawing struct {
-	Label, Caption, Big, Small string
-	Arcs                       []arc
-	Edges                      []string // radii of the lines between zones
+	Label, Caption, Big string
+	Shapes              []shape
+	Labels              []label
+	// Hand is the path of the mark for a trace; "" without one.
+	Hand string
 }
 
-// arc contains all sectors of one instance.
-type arc struct {
-	Path, Title string
-	Hue         int
-	Unhealthy   bool
-	Idle        bool // receives no keys
-}
+// shape is a part of a track or of the rim.
+type shape struct{ Class, Path, Title string }
 
-// The inner and outer radius of the circles.
+// label is a text along a path.
+type label struct{ Class, Path, Text string }
+
+// The radii of a drawing, from the inside out.
 const (
-	innerRadius = 46.0
-	outerRadius = 104.0
+	innerRadius, outerRadius = 36.0, 100.0
+	rimFrom, rimTo           = 102.0, 104.5
+	scaleRadius              = 110.5
 )
 
-// maxSectors limits the sectors drawn at their position: two per degree. With more tokens, the diagram shows the
-// share of each instance as one sector, which is smaller and readable.
-const maxSectors = 720
+const (
+	// steps is the number of angles of a drawing. A section has at least leastSteps, so that it can be seen.
+	steps, leastSteps = 720, 2
+	// letterWidth is the room that a letter of a label needs.
+	letterWidth = 4.3
+	// hues is the number of colors in the style sheet. None of them is red or orange, which mean failure and risk.
+	hues = 8
+)
 
-// sector is a part of a circle, in turns from the top.
-type sector struct{ from, to float64 }
-
-// drawnInstance is an instance or partition in the diagram.
-type drawnInstance struct {
-	title     string
-	band      int
-	hue       int
-	tokens    []uint32
-	share     float64 // of its circle; 1 is the whole circle
-	unhealthy bool
-	idle      bool
+// hueOf returns the class with the color of an instance: that of its zone, or its own in a small ring with one zone.
+func hueOf(p *tracks.Picture, holder int) string {
+	var zones []string
+	for _, h := range p.Holders {
+		if !slices.Contains(zones, h.Zone) {
+			zones = append(zones, h.Zone)
+		}
+	}
+	slices.Sort(zones)
+	if len(zones) == 1 && len(p.Holders) <= hues {
+		return "hue" + strconv.Itoa(holder)
+	}
+	return "hue" + strconv.Itoa(slices.Index(zones, p.Holders[holder].Zone)%hues)
 }
 
-// hue returns distinct colours for neighbours, a golden angle apart.
-func hue(n int) int { return int(math.Mod(float64(n)*137.508+210, 360)) }
-
-// drawRing draws an instance ring.
-func drawRing(v ringapi.Ring) drawing {
-	d := drawing{Label: "drawing of the ring", Big: fmt.Sprintf("%d / %d", v.Healthy, len(v.Instances)), Small: "healthy"}
-	bands := map[string]int{}
-	for n, z := range v.Zones {
-		bands[z.Name] = n
+// draw returns the drawing of a picture, with a mark at a spot; nil for a nil picture.
+func draw(p *tracks.Picture, spot tracks.Spot) *drawing {
+	if p == nil {
+		return nil
 	}
-	var instances []drawnInstance
-	for n, i := range v.Instances {
-		instances = append(instances, drawnInstance{
-			title: fmt.Sprintf("%s, %s, %s, %.1f %%", i.ID, zoneName(i.Zone), i.State, i.Ownership),
-			band:  bands[i.Zone], hue: hue(n), tokens: i.Tokens, share: i.Ownership / 100, unhealthy: i.Health != ringapi.Healthy, idle: i.ReadOnly,
-		})
-	}
-	d.draw(instances, len(v.Zones))
-	if len(v.Zones) > 1 {
-		d.Caption += " From the outside in:"
-		for n := range v.Zones {
-			d.Caption += " " + zoneName(v.Zones[n].Name) + comma(n, len(v.Zones))
+	up, all := p.Up()
+	d := &drawing{Label: "the copies of the keys: " + p.CopiesFact().Text, Big: fmt.Sprintf("%d of %d", up, all),
+		Caption: "One track for each copy. From the outside in: " + strings.Join(p.Tracks, ", ") +
+			". The tracks at one angle hold the same keys, and a gap is a missing copy."}
+	r, width := p.Raster(steps, leastSteps, spot), (outerRadius-innerRadius)/float64(len(p.Tracks))
+	for track := range p.Tracks {
+		outer := outerRadius - float64(track)*width
+		for _, arc := range r.Arcs(track) {
+			if p.IsGap(arc.Holder) {
+				continue
+			}
+			h := &p.Holders[arc.Holder]
+			class := fmt.Sprintf("arc %s shade%d", hueOf(p, int(arc.Holder)), arc.Shade)
+			if p.Crowded() {
+				class += " crowded"
+			}
+			d.Shapes = append(d.Shapes, shape{class, sector(arc.From, arc.To, outer-width+1, outer),
+				h.ID + " owns " + percent(h.Owns) + " of the keys"})
+			d.label("name", arc.From, arc.To, outer-width/2+0.5, h.Short)
 		}
+		for _, gap := range r.Gaps(track) {
+			class := "gap " + string(gap.Trouble.Verdict())
+			d.Shapes = append(d.Shapes, shape{class, sector(gap.From, gap.To, outer-width+1.4, outer-0.4), gap.Names[0]})
+			d.label(class, gap.From, gap.To, outer-width/2+0.5, gap.Names...)
+		}
+	}
+	for _, stripe := range r.Stripes() {
+		class := "rim " + string(stripe.Verdict)
+		d.Shapes = append(d.Shapes, shape{class, sector(stripe.From, stripe.To, rimFrom, rimTo), stripe.Names[0]})
+		d.label(class, stripe.From, stripe.To, scaleRadius, stripe.Names...)
+	}
+	for _, part := range r.Partitions() {
+		id := strconv.Itoa(int(part.ID))
+		d.label("partition", part.From, part.To, innerRadius-5, "partition "+id, id)
+	}
+	if r.Mark >= 0 {
+		at := float64(r.Mark) + 0.5
+		d.Hand = "M" + point(at, innerRadius-3) + "L" + point(at, rimTo+1)
 	}
 	return d
 }
 
-// drawPartitions draws a partition ring, with pale colours for partitions that accept no writes.
-func drawPartitions(v ringapi.PartitionRing) drawing {
-	d := drawing{Label: "drawing of the partition ring", Big: fmt.Sprintf("%d / %d", v.States["ACTIVE"], len(v.Partitions)), Small: "active"}
-	var instances []drawnInstance
-	for n, p := range v.Partitions {
-		instances = append(instances, drawnInstance{
-			title: fmt.Sprintf("partition %d, %s, %.1f %%", p.ID, p.State, p.Ownership),
-			hue:   hue(n), tokens: p.Tokens, share: p.Ownership / 100, unhealthy: p.HealthyOwners == 0, idle: p.State != "ACTIVE",
-		})
+// label adds the first text that fits between two steps. In the lower half it runs backwards, so that it is upright.
+func (d *drawing) label(class string, from, to int, radius float64, texts ...string) {
+	half := min(float64(to-from), steps/3) / 2
+	middle := float64(from+to) / 2
+	start, end := middle-half, middle+half
+	if middle > steps/4 && middle < steps*3/4 {
+		start, end = end, start
 	}
-	d.draw(instances, 1)
-	return d
-}
-
-func zoneName(z string) string {
-	if z == "" {
-		return "no zone"
-	}
-	return z
-}
-
-func comma(n, of int) string {
-	if n == of-1 {
-		return "."
-	}
-	return ","
-}
-
-// draw adds the instances: by token position, by share, or, without tokens, in equal parts.
-func (d *drawing) draw(instances []drawnInstance, bands int) {
-	width := (outerRadius - innerRadius) / float64(max(bands, 1))
-	tokens, most := 0, 0
-	for b := range bands {
-		outer := outerRadius - float64(b)*width
-		d.Edges = append(d.Edges, num(outer))
-		var in []drawnInstance
-		points := 0
-		for _, h := range instances {
-			if h.band == b {
-				in = append(in, h)
-				points += len(h.tokens)
-			}
+	for _, text := range texts {
+		if float64(utf8.RuneCountInString(text))*letterWidth <= 4*math.Pi*radius*half/steps {
+			d.Labels = append(d.Labels, label{class, "M" + point(start, radius) + curve(start, end, radius), text})
+			return
 		}
-		tokens, most = tokens+points, max(most, points)
-		for n, sectors := range layOut(in, points > maxSectors) {
-			d.Arcs = append(d.Arcs, arc{
-				Path: path(sectors, outer-width, outer), Title: in[n].title, Hue: in[n].hue, Unhealthy: in[n].unhealthy, Idle: in[n].idle,
-			})
-		}
-	}
-	d.Edges = append(d.Edges, num(innerRadius))
-	switch {
-	case tokens == 0:
-		d.Caption = "This ring has no tokens: all instances have equal parts. Hatched: unhealthy."
-	case most > maxSectors:
-		d.Caption = "Share of the keys, clockwise from the top. Hatched: unhealthy."
-	default:
-		d.Caption = "Owners of the keys, clockwise from 0 at the top. Hatched: unhealthy."
 	}
 }
 
-// layOut returns the sectors of each instance of one circle: at the position of its tokens, or its share as one
-// sector. Without tokens, all have equal shares.
-func layOut(instances []drawnInstance, byShare bool) [][]sector {
-	type point struct {
-		token uint32
-		owner int
+// sector returns the outline of the steps from one up to another, between two radii.
+func sector(first, last int, inner, outer float64) string {
+	from, to := float64(first), float64(last)
+	turn := "L"
+	if last-first == steps { // a whole track has no ends
+		turn = "M"
 	}
-	out := make([][]sector, len(instances))
-	if byShare {
-		from := 0.0
-		for n, h := range instances {
-			if h.share > 0 {
-				out[n] = []sector{{from, from + h.share}}
-			}
-			from += h.share
-		}
-		return out
-	}
-	var points []point
-	for n, h := range instances {
-		for _, t := range h.tokens {
-			points = append(points, point{t, n})
-		}
-	}
-	if len(points) == 0 {
-		for n := range instances {
-			out[n] = []sector{{float64(n) / float64(len(instances)), float64(n+1) / float64(len(instances))}}
-		}
-		return out
-	}
-	slices.SortFunc(points, func(a, b point) int { return int(int64(a.token) - int64(b.token)) })
-	const turn = 1 << 32
-	prev := float64(points[len(points)-1].token)/turn - 1
-	for _, p := range points {
-		at := float64(p.token) / turn
-		out[p.owner] = append(out[p.owner], sector{prev, at})
-		prev = at
-	}
-	return out
+	return "M" + point(from, outer) + curve(from, to, outer) + turn + point(to, inner) + curve(to, from, inner) + "Z"
 }
 
-// path returns the SVG outline of sectors between two radii.
-func path(sectors []sector, inner, outer float64) string {
-	var b []byte
-	for _, s := range sectors {
-		for s.to-s.from > 0.5 { // SVG does not draw an arc of a whole turn
-			b = appendSector(b, sector{s.from, s.from + 0.5}, inner, outer)
-			s.from += 0.5
-		}
-		b = appendSector(b, s, inner, outer)
+// curve returns the path along a circle from one step to another.
+func curve(from, to, radius float64) string {
+	if math.Abs(to-from) > steps/2 { // SVG takes the shorter way
+		return curve(from, (from+to)/2, radius) + curve((from+to)/2, to, radius)
 	}
-	return string(b)
+	clockwise := 0
+	if to > from {
+		clockwise = 1
+	}
+	return fmt.Sprintf("A%s %s 0 0 %d %s", num(radius), num(radius), clockwise, point(to, radius))
 }
 
-func appendSector(b []byte, s sector, inner, outer float64) []byte {
-	point := func(b []byte, turn, r float64) []byte {
-		sin, cos := math.Sincos(2 * math.Pi * turn)
-		b = strconv.AppendFloat(b, round(r*sin), 'f', -1, 64)
-		b = append(b, ' ')
-		return strconv.AppendFloat(b, round(-r*cos), 'f', -1, 64)
-	}
-	curve := func(b []byte, r float64, sweep byte) []byte {
-		return append(b, fmt.Sprintf("A%s %s 0 0 %c ", num(r), num(r), sweep)...)
-	}
-	b = point(append(b, 'M'), s.from, outer)
-	b = point(curve(b, outer, '1'), s.to, outer)
-	b = point(append(b, 'L'), s.to, inner)
-	b = point(curve(b, inner, '0'), s.from, inner)
-	return append(b, 'Z')
+func point(step, radius float64) string {
+	sin, cos := math.Sincos(2 * math.Pi * step / steps)
+	return num(radius*sin) + " " + num(-radius*cos)
 }
 
 func round(v float64) float64 {
@@ -217,41 +156,3 @@ func round(v float64) float64 {
 }
 
 func num(v float64) string { return strconv.FormatFloat(round(v), 'f', -1, 64) }
-
-// ago describes the distance of a time from now.
-func ago(t, now time.Time) string {
-	if t.IsZero() {
-		return "never"
-	}
-	d := now.Sub(t)
-	if d < 0 {
-		return "in " + span(-d)
-	}
-	return span(d) + " ago"
-}
-
-// span returns a duration with its two largest units.
-func span(d time.Duration) string {
-	d = d.Truncate(time.Second)
-	const day, year = 24 * time.Hour, 365 * 24 * time.Hour
-	switch {
-	case d < time.Minute:
-		return units(d, time.Second, "s", time.Second, "")
-	case d < time.Hour:
-		return units(d, time.Minute, "m", time.Second, "s")
-	case d < 2*day:
-		return units(d, time.Hour, "h", time.Minute, "m")
-	case d < 2*year:
-		return units(d, day, "d", time.Hour, "h")
-	}
-	return fmt.Sprintf("%d years", d/year)
-}
-
-// units returns d in large units, with the remainder in small ones.
-func units(d, large time.Duration, name string, small time.Duration, smallName string) string {
-	s := fmt.Sprintf("%d%s", d/large, name)
-	if rest := d % large / small; rest > 0 {
-		s += fmt.Sprintf(" %d%s", rest, smallName)
-	}
-	return s
-}

@@ -3,6 +3,8 @@ package ringadmin
 import (
 	"context"
 	"net/http"
+
+	"github.com/ringctl/ringctl/client/model"
 )
 
 // Home is the content of the home page besides the rings.
@@ -27,6 +29,8 @@ type Headline struct {
 	// Verdict is OK, WARNING, CRITICAL or UNKNOWN.
 	Verdict string `json:"verdict"`
 	Text    string `json:"text"`
+	// View is the reading that the headline describes, from which the pages of rings take their facts. It may be nil.
+	View *model.Snapshot `json:"-"`
 }
 
 // headline returns the state of the cluster; nil if the console does not know it.

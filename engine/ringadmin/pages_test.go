@@ -1,12 +1,12 @@
 package ringadmin
 
 import (
+	"context"
 	"encoding/json"
 	"encoding/xml"
 	"errors"
 	"fmt"
 	"io"
-	"math"
 	"math/rand/v2"
 	"net/http"
 	"net/http/httptest"
@@ -15,10 +15,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/engine/gossip"
 	"github.com/ringctl/ringctl/engine/partition"
 	"github.com/ringctl/ringctl/engine/ring"
-	"github.com/ringctl/ringctl/engine/ringapi"
 )
 
 // fakeGossip is a node with a fixed state.
@@ -189,7 +189,8 @@ func TestReadOnlyPageHasNoForms(t *testing.T) {
 	s.cfg.TokenFile = ""
 	s.open()
 	for _, path := range []string{"/ingester/ring", "/partition-ring"} {
-		if body := s.get(path, "text/html").Body.String(); strings.Contains(body, "<form") || !strings.Contains(body, "Changes over HTTP are disabled") {
+		body := s.get(path, "text/html").Body.String()
+		if strings.Contains(body, `method="post"`) || !strings.Contains(body, "Changes over HTTP are disabled") {
 			t.Errorf("%s contains forms although changes are disabled", path)
 		}
 	}
@@ -227,7 +228,7 @@ func TestPagesAreWellFormed(t *testing.T) {
 // TestEmptyRings checks the pages of empty rings.
 func TestEmptyRings(t *testing.T) {
 	s := newStage(t)
-	for path, want := range map[string]string{"/ingester/ring": "the ring is empty", "/partition-ring": "no partition is ACTIVE"} {
+	for path, want := range map[string]string{"/ingester/ring": "the ring is empty", "/partition-ring": "no partition"} {
 		rec := s.get(path, "text/html")
 		if rec.Code != http.StatusOK || !strings.Contains(rec.Body.String(), want) {
 			t.Errorf("%s: %d, without %q", path, rec.Code, want)
@@ -256,48 +257,36 @@ func TestMemberlistDownload(t *testing.T) {
 	}
 }
 
-// TestSectorsCoverTheCircle checks that the sectors of a diagram match the ownership and add up to a
-// circle.
-func TestSectorsCoverTheCircle(t *testing.T) {
-	s := newStage(t)
-	furnish(s)
-	c, err := New(s.cfg, nil, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	d, err := c.rings["ingester"].load(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	v := ringapi.BuildRing(d, c.rings["ingester"].options(true), s.now)
-	for _, byShare := range []bool{false, true} {
-		for _, zone := range v.Zones {
-			var holders []drawnInstance
-			var want []float64
-			for _, i := range v.Instances {
-				if i.Zone == zone.Name {
-					holders, want = append(holders, drawnInstance{tokens: i.Tokens, share: i.Ownership / 100}), append(want, i.Ownership)
-				}
-			}
-			for n, sectors := range layOut(holders, byShare) {
-				turn := 0.0
-				for _, s := range sectors {
-					turn += s.to - s.from
-				}
-				if math.Abs(turn*100-want[n]) > 0.001 {
-					t.Errorf("zone %s, member %d: drawn %.4f %%, owned %.4f %%", zone.Name, n, turn*100, want[n])
-				}
+// TestPagesUseTheReadingOfTheCluster lets a reading know of a failure that no heartbeat shows yet. The page must show
+// that failure, but only while the reading has the entries of the store.
+func TestPagesUseTheReadingOfTheCluster(t *testing.T) {
+	s, key := newStage(t), "collectors/ring"
+	read := ring.NewDesc()
+	s.editRing(key, func(d *ring.Desc) {
+		for n, zone := range []string{"a", "b", "c"} {
+			i := ring.Instance{ID: "ingester-" + zone, Zone: zone, Timestamp: s.now.Unix(), Tokens: []uint32{uint32(n+1) << 29}}
+			d.Instances[i.ID] = i
+			i.Timestamp -= int64(n/2) * 3600
+			read.Instances[i.ID] = i
+		}
+	})
+	view := &gossip.View{At: s.now, Pairs: []gossip.Pair{{Key: key, Codec: ring.Codec, Value: ring.EncodeValue(read)}}}
+	s.cfg.Home.Headline = func(context.Context) Headline { return Headline{View: model.Build(view, model.Options{})} }
+	s.open()
+	check := func(path string, wants ...string) {
+		t.Helper()
+		body := s.get(path, "text/html").Body.String()
+		for _, want := range wants {
+			if !strings.Contains(body, want) {
+				t.Errorf("%s: got\n%s\nwant %q", path, body[strings.Index(body, "<main>"):], want)
 			}
 		}
 	}
-}
-
-func TestSpan(t *testing.T) {
-	for d, want := range map[time.Duration]string{
-		0: "0s", 59 * time.Second: "59s", 61 * time.Second: "1m 1s", 25 * time.Hour: "25h", time.Minute: "1m", 50 * time.Hour: "2d 2h", 80000 * time.Hour: "9 years",
-	} {
-		if got := span(d); got != want {
-			t.Errorf("%v: %q, want %q", d, got, want)
-		}
-	}
+	check("/ingester/ring", "ingester-c is down", "100 % of keys have two healthy copies", "Cannot lose another instance")
+	check("/ingester/ring?trace=1f", `class="hand"`, "its new spans go to ingester-")
+	check("/ingester/ring?trace=%22%3E%3Cscript%3E", `value="&#34;&gt;&lt;script&gt;"`, `class="found"`)
+	s.editRing(key, func(d *ring.Desc) {
+		d.Instances["new"] = ring.Instance{ID: "new", Zone: "a", Timestamp: s.now.Unix(), Tokens: []uint32{7}}
+	})
+	check("/ingester/ring", "judged by heartbeats alone", "4 of 4")
 }

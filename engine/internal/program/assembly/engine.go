@@ -278,6 +278,7 @@ func (e *Engine) openPages() error {
 	cfg.MakeRoom = cmp.Or(e.disks.wal, e.disks.blocks).Spend
 	cfg.Home = e.home()
 	cfg.Home.Headline = e.openHeadlines()
+	cfg.Outlooks = (&outlooks{open: e.ownClient}).read
 	cfg.Home.FirstPage, err = e.openFirstPage()
 	if err != nil {
 		return err

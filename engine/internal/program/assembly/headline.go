@@ -101,16 +101,26 @@ func (e *Engine) readHeadline(ctx context.Context) (ringadmin.Headline, time.Dur
 	ctx, cancel := context.WithTimeout(ctx, headlineTimeout)
 	defer cancel()
 	headline, life := model.HeadlineOf(), time.Second
-	if s, err := e.readOwnView(ctx); err != nil {
+	s, err := e.readOwnView(ctx)
+	if err != nil {
 		e.log.Warn("cannot read the state of the cluster for a page", "err", err)
 	} else {
 		headline, life = model.HeadlineOf(s), time.Duration(1+len(s.Nodes))*headlineLife
 	}
-	return ringadmin.Headline{Verdict: string(headline.Verdict), Text: headline.Text}, life
+	return ringadmin.Headline{Verdict: string(headline.Verdict), Text: headline.Text, View: s}, life
 }
 
 // readOwnView returns the view of this process: by gossip, or else from its own pages.
 func (e *Engine) readOwnView(ctx context.Context) (*model.Snapshot, error) {
+	c, err := e.ownClient()
+	if err != nil {
+		return nil, err
+	}
+	return c.Snapshot(ctx)
+}
+
+// ownClient returns a client that starts at this process.
+func (e *Engine) ownClient() (*client.Client, error) {
 	cfg := client.Config{Label: e.cfg.Memberlist.ClusterLabel, TLS: e.tls.Dialing(),
 		HTTPPort: e.http.Addr().(*net.TCPAddr).Port}
 	others := &http.Transport{TLSClientConfig: cfg.TLS, DisableKeepAlives: true}
@@ -121,11 +131,7 @@ func (e *Engine) readOwnView(ctx context.Context) (*model.Snapshot, error) {
 		host, _, _ := net.SplitHostPort(e.rings.addr) // it was joined from host and port
 		cfg.HTTP = []string{"http://" + net.JoinHostPort(host, ownPort)}
 	}
-	c, err := client.New(cfg)
-	if err != nil {
-		return nil, err
-	}
-	return c.Snapshot(ctx)
+	return client.New(cfg)
 }
 
 // ownPort marks the requests to this process. No server has it.

@@ -132,6 +132,9 @@ func (e *Engine) openFrontend() error {
 	if !e.cfg.Has(config.TargetFrontend) {
 		return nil
 	}
+	if err := e.rings.openForPages(); err != nil {
+		return err
+	}
 	w, err := e.rings.watch(config.RingQuerier)
 	if err != nil {
 		return err

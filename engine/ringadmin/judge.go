@@ -1,0 +1,133 @@
+package ringadmin
+
+import (
+	"cmp"
+	"context"
+	"net/http"
+	"strconv"
+	"strings"
+
+	"github.com/ringctl/ringctl/client"
+	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/engine/gossip"
+	"github.com/ringctl/ringctl/engine/partition"
+	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/tracks"
+)
+
+// judgement is what a page says about its ring. It comes from the code that ringctl uses, so the two cannot disagree.
+type judgement struct {
+	snapshot *model.Snapshot
+	picture  *tracks.Picture
+	// HeartbeatsOnly is true if the other processes were not asked, so that one that has just failed looks healthy.
+	HeartbeatsOnly bool
+	Verdict        model.Verdict
+	Facts          []tracks.Fact
+	Problems       []string
+	CanLose        string
+	Drawing        *drawing
+	Lookup         lookup
+}
+
+// lookup is the form that marks a trace in the drawing, and its result.
+type lookup struct{ Trace, Tenant, Result string }
+
+// snapshotOf returns a snapshot with an instance ring and, unless it is nil, the partition ring that its instances own.
+//
+// The reading behind the headline knows the most, because it has asked the processes. But it can be some seconds old,
+// and a page must show a change that was just made. So that reading counts only while it has the same entries as the
+// store. Otherwise the entries of the store are judged by their heartbeats.
+func (c *Console) snapshotOf(state *Headline, r *Ring, instances *ring.Desc, pr *PartitionRing,
+	partitions *partition.Desc) (s *model.Snapshot, heartbeatsOnly bool) {
+	if state != nil && state.View != nil {
+		read, current := state.View.Ring(r.Key)
+		current = current && read.Hash == instances.TopologyHash().String()
+		if current && pr != nil {
+			read, ok := state.View.PartitionRing(pr.Key)
+			current = ok && read.Hash == partitions.TopologyHash().String()
+		}
+		if current {
+			return state.View, false
+		}
+	}
+	cfg := ring.New(instances, r.Lookup).Config()
+	view := &gossip.View{At: c.now(), Pairs: []gossip.Pair{{Key: r.Key, Codec: ring.Codec}}}
+	options := model.Options{Product: "tempod", Values: map[string]model.Value{r.Key: {Ring: instances}},
+		Profiles: map[string]model.Profile{r.Key: {HeartbeatTimeout: cfg.HeartbeatTimeout,
+			ReplicationFactor: cfg.ReplicationFactor, ZoneAware: &cfg.ZoneAwareness}}}
+	if pr != nil {
+		view.Pairs = append(view.Pairs, gossip.Pair{Key: pr.Key, Codec: partition.Codec})
+		options.Values[pr.Key] = model.Value{Partitions: partitions}
+	}
+	return model.Build(view, options), true
+}
+
+// describe fills the facts and the drawing of the ring with a key, and looks up the trace that a request names.
+func (j *judgement) describe(req *http.Request, key string, write, read *model.Quorum) {
+	switch margin, known := tracks.Margin(write, read); {
+	case write == nil && read == nil:
+	case !known:
+		j.CanLose = "unknown"
+	case margin < 0:
+		j.CanLose = "failing"
+	default:
+		j.CanLose = strconv.Itoa(margin)
+	}
+	if j.picture == nil {
+		return
+	}
+	j.Facts = j.picture.Facts()
+	j.Lookup = lookup{Trace: strings.TrimSpace(req.URL.Query().Get("trace")), Tenant: req.URL.Query().Get("tenant")}
+	j.Drawing = draw(j.picture, j.find(key))
+}
+
+// find returns the place of the trace of the form, and describes it.
+func (j *judgement) find(ringKey string) tracks.Spot {
+	l := &j.Lookup
+	if l.Trace == "" {
+		return tracks.Spot{}
+	}
+	id, err := trace.ParseID(l.Trace)
+	if err != nil {
+		l.Result = err.Error()
+		return tracks.Spot{}
+	}
+	tenant := cmp.Or(l.Tenant, model.DefaultTenant)
+	key := trace.Token(tenant, id)
+	places, err := j.snapshot.Lookup(model.LookupRequest{Key: key, Ring: ringKey})
+	if err != nil || len(places) == 0 {
+		l.Result = "This ring has no place for the trace."
+		return tracks.Spot{}
+	}
+	var ids []string
+	for _, replica := range places[0].Replicas {
+		ids = append(ids, replica.ID)
+	}
+	l.Result = "The line marks the trace. Unless the tenant " + tenant + " has a shuffle shard, its new spans go to " +
+		cmp.Or(strings.Join(ids, ", "), "no instance") + "."
+	if p := places[0].Partition; p != nil {
+		return j.picture.SpotOfPartition(*p)
+	}
+	return j.picture.SpotOfKey(key)
+}
+
+// outlooks returns what is known about the partitions that are on their way out; nil if nothing was read.
+func (c *Console) outlooks(ctx context.Context, j *judgement) *client.Outlooks {
+	if c.cfg.Outlooks == nil || j.HeartbeatsOnly {
+		return nil
+	}
+	return c.cfg.Outlooks(ctx, j.snapshot)
+}
+
+// healthClass returns the class of the pill for a health.
+func healthClass(h model.Health) string {
+	switch h {
+	case model.Healthy:
+		return "ok"
+	case model.Future, model.HealthUnknown:
+		return "warn"
+	default:
+		return "bad"
+	}
+}
