@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -107,7 +106,7 @@ func (w *Worker) examineAll(ctx context.Context, tenantID string, h *catalog.Ten
 	for i, b := range h.Blocks {
 		if found[i] = known[b.Meta.ID] && len(marks.Deletions) > 0; !found[i] {
 			group.Go(func() error {
-				found[i], errs[i] = w.examine(ctx, b, marks, &w.pinning)
+				found[i], errs[i] = w.examine(ctx, b, marks)
 				return nil
 			})
 		}
@@ -143,7 +142,7 @@ func (w *Worker) examineAll(ctx context.Context, tenantID string, h *catalog.Ten
 }
 
 // examine adds the spans of a block to their pins, and reports whether it has a deleted trace.
-func (w *Worker) examine(ctx context.Context, b catalog.StoredBlock, marks *tracemarks.Marks, pinning *sync.Mutex) (dirty bool, err error) {
+func (w *Worker) examine(ctx context.Context, b catalog.StoredBlock, marks *tracemarks.Marks) (dirty bool, err error) {
 	defer panics.Recover(&err)
 	deleted := marks.DeletedIn(b.Meta.ID)
 	var pinned []trace.ID
@@ -166,9 +165,9 @@ func (w *Worker) examine(ctx context.Context, b catalog.StoredBlock, marks *trac
 			err = errors.New(partial[0])
 		}
 		if err == nil {
-			pinning.Lock()
+			w.pinning.Lock()
 			err = w.cfg.Marks.AddToPin(ctx, b.Meta.Tenant, id, otlp)
-			pinning.Unlock()
+			w.pinning.Unlock()
 		}
 		if err != nil {
 			return false, err

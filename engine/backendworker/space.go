@@ -256,7 +256,7 @@ func (w *Worker) removeUnpinned(ctx context.Context, b catalog.StoredBlock, reas
 		if marks != nil { // a damaged deletion does not concern the pins
 			err = nil
 			if len(marks.Pins) > 0 {
-				_, err = w.examine(ctx, b, marks, &w.pinning)
+				_, err = w.examine(ctx, b, marks)
 			}
 		}
 		_, isCorrupt := errors.AsType[*block.CorruptError](err)

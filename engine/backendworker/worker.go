@@ -23,6 +23,7 @@ import (
 	"github.com/ringctl/ringctl/engine/compactor"
 	"github.com/ringctl/ringctl/engine/internal/storage/diskspace"
 	"github.com/ringctl/ringctl/engine/internal/storage/tracemarks"
+	"github.com/ringctl/ringctl/engine/internal/support/slowlock"
 )
 
 // Owner decides which jobs this worker runs, given the job's position in the ring.
@@ -108,7 +109,7 @@ type Worker struct {
 	tracesMu sync.Mutex
 	traces   map[string][]traceGroup // by tenant, once its index was read
 
-	scanMu        sync.Mutex
+	scanMu        slowlock.Mutex
 	scanner       *catalog.Scanner
 	listed        time.Time     // start of the last listing of all blocks
 	took          time.Duration // duration of that listing
@@ -121,7 +122,7 @@ type Worker struct {
 	summaries     map[string]*summaryState // by tenant; belongs to summarize
 	minSummarized int64
 
-	pinning sync.Mutex // held while spans are added to a pin
+	pinning slowlock.Mutex // held while spans are added to a pin
 
 	lastCycle atomic.Pointer[cycleOutcome]
 	lastMerge atomic.Pointer[time.Time] // when the latest merge began

@@ -9,7 +9,6 @@ import (
 	"maps"
 	"math/rand/v2"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -20,6 +19,7 @@ import (
 	"github.com/ringctl/ringctl/engine/bucket"
 	"github.com/ringctl/ringctl/engine/internal/storage/rangecache"
 	"github.com/ringctl/ringctl/engine/internal/support/lru"
+	"github.com/ringctl/ringctl/engine/internal/support/slowlock"
 	"github.com/ringctl/ringctl/internal/clock"
 )
 
@@ -106,7 +106,7 @@ type Catalog struct {
 	snapshot atomic.Pointer[snapshot]
 	failed   atomic.Pointer[error] // error of the last poll
 
-	mu      sync.Mutex // held during a poll
+	mu      slowlock.Mutex // held during a poll
 	scanner *Scanner
 	tenants map[string]*tenantState
 	listed  time.Time     // last listing of all objects

@@ -16,7 +16,9 @@ import (
 // Refresh polls the bucket now. On error the catalog keeps the previous state of
 // the tenants that could not be read.
 func (c *Catalog) Refresh(ctx context.Context) error {
-	c.mu.Lock()
+	if err := c.mu.LockContext(ctx); err != nil {
+		return err
+	}
 	defer c.mu.Unlock()
 	start := time.Now()
 	err := c.poll(ctx)

@@ -4,12 +4,12 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/ringctl/ringctl/engine/internal/support/slowlock"
 	"github.com/ringctl/ringctl/engine/kv"
 	"github.com/ringctl/ringctl/engine/partition"
 )
@@ -24,7 +24,7 @@ type Partition struct {
 
 	prepared  atomic.Bool    // see PrepareDownscale
 	retired   atomic.Bool    // see Retire
-	preparing sync.Mutex     // serializes PrepareDownscale and CancelDownscale
+	preparing slowlock.Mutex // serializes PrepareDownscale and CancelDownscale
 	state     partitionState // used by Run only
 }
 

@@ -18,6 +18,7 @@ import (
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/bucket/local"
 	"github.com/ringctl/ringctl/engine/internal/storage/diskspace"
+	"github.com/ringctl/ringctl/engine/internal/support/slowlock"
 	"github.com/ringctl/ringctl/engine/tenant"
 	"github.com/ringctl/ringctl/engine/trace"
 	"github.com/ringctl/ringctl/engine/wal"
@@ -193,7 +194,7 @@ type Store struct {
 
 	smallWriters, largeWriter *writerPool
 
-	uploadMu  sync.Mutex // one upload of a large block at a time
+	uploadMu  slowlock.Mutex // one upload of a large block at a time
 	uploadNow chan struct{}
 
 	lent lentHeads
@@ -202,8 +203,8 @@ type Store struct {
 // tenantState holds the spans of one tenant.
 type tenantState struct {
 	id       string
-	sealMu   sync.Mutex // held while its cuts are sealed
-	uploadMu sync.Mutex // held while its blocks are uploaded; taken before Store.uploadMu
+	sealMu   sync.Mutex     // held while its cuts are sealed
+	uploadMu slowlock.Mutex // held while its blocks are uploaded; taken before Store.uploadMu
 	// received counts the spans of pushes, those that limits drop included.
 	received atomic.Int64
 

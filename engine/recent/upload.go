@@ -66,7 +66,9 @@ func (s *Store) uploadAll(ctx context.Context, t *tenantState) error {
 	if s.cfg.Upload == nil {
 		return nil
 	}
-	t.uploadMu.Lock()
+	if err := t.uploadMu.LockContext(ctx); err != nil {
+		return fmt.Errorf("wait for an earlier upload: %w", err)
+	}
 	defer t.uploadMu.Unlock()
 	t.mu.Lock()
 	list := t.blocks
@@ -98,7 +100,9 @@ const smallBlock = 1 << 20
 
 func (s *Store) upload(ctx context.Context, tenantID, dir string, m *block.Meta) error {
 	if s.cfg.FlushConcurrency == 1 || m.Bytes() > smallBlock {
-		s.uploadMu.Lock()
+		if err := s.uploadMu.LockContext(ctx); err != nil {
+			return err
+		}
 		defer s.uploadMu.Unlock()
 	}
 	return s.cfg.Upload(ctx, tenantID, dir, m)

@@ -6,9 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"hash/crc32"
-	"sync"
 
 	"github.com/ringctl/ringctl/engine/bucket"
+	"github.com/ringctl/ringctl/engine/internal/support/slowlock"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
@@ -23,7 +23,7 @@ type Index struct {
 	b    bucket.Bucket
 	name string
 
-	mu      sync.Mutex
+	mu      slowlock.Mutex
 	blocks  int
 	offsets []uint64 // of the shards, and the size of the object; nil until the first lookup
 }
@@ -62,7 +62,9 @@ func (x *Index) Find(ctx context.Context, id trace.ID) ([]int, error) {
 
 // header returns the number of blocks and the offsets of the shards.
 func (x *Index) header(ctx context.Context) (blocks int, offsets []uint64, err error) {
-	x.mu.Lock()
+	if err := x.mu.LockContext(ctx); err != nil {
+		return 0, nil, err
+	}
 	defer x.mu.Unlock()
 	if x.offsets != nil {
 		return x.blocks, x.offsets, nil

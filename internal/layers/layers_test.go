@@ -56,6 +56,7 @@ var layers = map[string]string{
 	"engine/internal/domain/recall":    "engine/columnar", // typed results that segments keep
 	"engine/internal/support/outcomes": "engine/ringapi",  // recent failures, for ringctl
 	"engine/internal/support/checksum": "",
+	"engine/internal/support/slowlock": "",
 	"engine/internal/support/pause":    "internal/clock",
 	"engine/query/budget":              "", // memory of queries
 	"engine/query/eval":                "engine/trace engine/traceql engine/columnar engine/query/budget",
@@ -288,7 +289,7 @@ const (
 	anywhere = " internal/release engine/gap engine/internal/domain/recall" +
 		" engine/internal/support/checksum engine/internal/support/lru internal/backoff engine/internal/support/pause" +
 		" internal/httpserve internal/grpcserve" +
-		" engine/internal/support/oncelog engine/internal/support/wrongport"
+		" engine/internal/support/oncelog engine/internal/support/wrongport engine/internal/support/slowlock"
 
 	// diskSpace is for the packages that stop writing before a disk is full.
 	diskSpace = " engine/internal/storage/diskspace"
