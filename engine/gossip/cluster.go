@@ -1,6 +1,7 @@
 package gossip
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"crypto/tls"
@@ -21,6 +22,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/ringctl/ringctl/engine/gossip/wire"
+	"github.com/ringctl/ringctl/engine/internal/support/slowlock"
 	"github.com/ringctl/ringctl/engine/security"
 )
 
@@ -32,7 +34,7 @@ type Cluster struct {
 	log     *slog.Logger
 	metrics *metrics
 	tls     func() *tls.Config
-	net     network
+	net     Network
 
 	transport *transport
 	ml        *memberlist.Memberlist
@@ -54,7 +56,7 @@ type Cluster struct {
 	joinOnce  sync.Once
 	closed    chan struct{}
 	closeOnce sync.Once
-	lifecycle sync.Mutex // serializes Leave, Close and the start of background goroutines
+	lifecycle slowlock.Mutex // serializes Leave, Close and the start of background goroutines
 
 	unregister func() // unregisters the metrics
 	wg         sync.WaitGroup
@@ -62,10 +64,10 @@ type Cluster struct {
 
 // Open starts to listen and returns a node that is alone until Run joins it to others. reg may be nil.
 func Open(cfg Config, codecs []Codec, log *slog.Logger, reg prometheus.Registerer) (*Cluster, error) {
-	return open(cfg, codecs, log, reg, tcp{})
+	return open(cfg, codecs, log, reg, cmp.Or[Network](cfg.Network, tcp{}))
 }
 
-func open(cfg Config, codecs []Codec, logger *slog.Logger, reg prometheus.Registerer, nw network) (*Cluster, error) {
+func open(cfg Config, codecs []Codec, logger *slog.Logger, reg prometheus.Registerer, nw Network) (*Cluster, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, fmt.Errorf("gossip: %w", err)
 	}

@@ -84,6 +84,8 @@ type Config struct {
 	HTTPPort uint16 `yaml:"-"`
 	// Identity keeps nodes of other clusters out. Nil: only the label does. It needs an Instance.
 	Identity *Identity `yaml:"-"`
+	// Network replaces the TCP connections of the operating system. Nil: it does not.
+	Network Network `yaml:"-"`
 }
 
 // DefaultConfig returns Tempo's defaults, except that RejoinInterval is one minute and entries dated more than ten

@@ -79,7 +79,7 @@ func JoinAsGuest(ctx context.Context, cfg GuestConfig, log *slog.Logger) (*Guest
 	return joinAsGuest(ctx, cfg, log, tcp{})
 }
 
-func joinAsGuest(ctx context.Context, cfg GuestConfig, log *slog.Logger, nw network) (*Guest, error) {
+func joinAsGuest(ctx context.Context, cfg GuestConfig, log *slog.Logger, nw Network) (*Guest, error) {
 	seeds, err := resolveAll(ctx, cfg.Seeds)
 	if err != nil {
 		return nil, fmt.Errorf("join as guest: %w", err)

@@ -259,7 +259,7 @@ type running struct {
 }
 
 // start runs a node until the end of the test.
-func start(t testing.TB, cfg Config, nw network, codecs ...Codec) *running {
+func start(t testing.TB, cfg Config, nw Network, codecs ...Codec) *running {
 	t.Helper()
 	c, err := open(cfg, append(codecs, toyCodec{"toy"}), quiet(), nil, nw)
 	if err != nil {

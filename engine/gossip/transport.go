@@ -21,21 +21,21 @@ import (
 	"github.com/ringctl/ringctl/internal/backoff"
 )
 
-// network opens connections. Tests replace it.
-type network interface {
+// Network opens the connections of a node. Simulations replace it, see [Config].Network.
+type Network interface {
 	Listen(ctx context.Context, addr string) (net.Listener, error)
 	Dial(ctx context.Context, addr string) (net.Conn, error)
 }
 
-// tcp implements network.
+// tcp implements Network.
 type tcp struct{}
 
-// Listen implements network. Connections are short and have deadlines, so keep-alive probes are off.
+// Listen implements Network. Connections are short and have deadlines, so keep-alive probes are off.
 func (tcp) Listen(ctx context.Context, addr string) (net.Listener, error) {
 	return (&net.ListenConfig{KeepAlive: -1}).Listen(ctx, "tcp", addr)
 }
 
-// Dial implements network.
+// Dial implements Network.
 func (tcp) Dial(ctx context.Context, addr string) (net.Conn, error) {
 	return (&net.Dialer{KeepAlive: -1}).DialContext(ctx, "tcp", addr)
 }
@@ -49,7 +49,7 @@ const maxScratch = 1 << 20
 // transport carries memberlist's packets and streams over TCP or TLS, one connection each, distinguished by their
 // first byte. It handles labels, checksums and compression, so that memberlist receives plain messages.
 type transport struct {
-	net network
+	net Network
 	tls func() *tls.Config // returns nil for plain connections
 	// Despite tls, plain connections are accepted or opened.
 	acceptPlain, dialPlain bool
@@ -90,7 +90,7 @@ type timeouts struct {
 
 // newTransport listens on all configured addresses. Port 0 selects a free port, the same for all of them.
 func newTransport(
-	cfg Config, of *Cluster, conf func() *tls.Config, nw network, log *slog.Logger, m *transportMetrics,
+	cfg Config, of *Cluster, conf func() *tls.Config, nw Network, log *slog.Logger, m *transportMetrics,
 ) (*transport, error) {
 	ctx, stop := context.WithCancel(context.Background())
 	t := &transport{

@@ -13,6 +13,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"net"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -65,6 +66,7 @@ type Client struct {
 	creds    credentials.TransportCredentials
 	instance string  // own ID
 	queriers *Client // see CallQueriersWith
+	dialer   grpc.DialOption
 
 	mu       sync.Mutex
 	conns    map[string]*conn
@@ -84,7 +86,21 @@ type conn struct {
 
 // NewClient creates a client, which uses TLS if conf is not nil, see [Credentials].
 func NewClient(conf func() *tls.Config) *Client {
-	return &Client{creds: Credentials(conf), conns: map[string]*conn{}, replicas: map[Role]Replica{}}
+	return &Client{
+		creds: Credentials(conf), dialer: grpc.EmptyDialOption{}, conns: map[string]*conn{}, replicas: map[Role]Replica{},
+	}
+}
+
+// DialWith makes the client open its connections with dial, unless dial is nil. Call it before the first call, and
+// after [Client.CallQueriersWith].
+func (c *Client) DialWith(dial func(ctx context.Context, addr string) (net.Conn, error)) {
+	if dial == nil {
+		return
+	}
+	c.dialer = grpc.WithContextDialer(dial)
+	if c.queriers != nil {
+		c.queriers.dialer = c.dialer
+	}
 }
 
 // CallQueriersWith gives jobs connections of their own, with another configuration. Call it before the first call.
@@ -125,7 +141,7 @@ func (c *Client) dial(addr string) (*conn, error) {
 		return have, nil
 	}
 	cc, err := grpc.NewClient("passthrough:///"+addr,
-		grpc.WithTransportCredentials(c.creds),
+		grpc.WithTransportCredentials(c.creds), c.dialer,
 		grpc.WithNoProxy(), // HTTPS_PROXY is the way out of the network, such as to the bucket
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(maxMessage), grpc.MaxCallSendMsgSize(maxMessage)),
 		grpc.WithInitialWindowSize(1<<20), grpc.WithInitialConnWindowSize(8<<20), grpc.WithWriteBufferSize(pushBuffer),

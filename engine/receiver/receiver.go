@@ -71,6 +71,8 @@ type Config struct {
 	MaxMessage  int          // largest export in bytes after decompression
 	MultiTenant bool         // read the tenant from X-Scope-OrgID instead of using tenant.Default
 	Tokens      *auth.Tokens // nil: senders need no token
+	// Listen opens the port of a protocol over TCP. Nil: net.Listen.
+	Listen func(addr string) (net.Listener, error)
 }
 
 // DefaultMaxMessage is the default of Config.MaxMessage, the largest record that
@@ -152,7 +154,11 @@ func (r *Receiver) listen(e Endpoint) (server, error) {
 	if e.isUDP() {
 		return r.listenUDP(e)
 	}
-	l, err := net.Listen("tcp", e.Address)
+	listen := r.cfg.Listen
+	if listen == nil {
+		listen = func(addr string) (net.Listener, error) { return net.Listen("tcp", addr) }
+	}
+	l, err := listen(e.Address)
 	if err != nil {
 		return server{}, err
 	}

@@ -48,6 +48,7 @@ import (
 type Engine struct {
 	cfg         config.Config
 	process     Process
+	env         Environment // nil for the real network and buckets
 	log         *slog.Logger
 	reg         *prometheus.Registry
 	ready       readiness
@@ -104,6 +105,7 @@ type Process struct {
 func Open(ctx context.Context, cfg config.Config, log *slog.Logger, p Process) (*Engine, error) {
 	keepPolledBlocks(&cfg)
 	e := &Engine{cfg: cfg, process: p, log: log, reg: prometheus.NewRegistry(), replicas: map[peer.Role]*replica.Replica{}, components: map[peer.Role]peer.Replica{}}
+	e.env = environmentOf(ctx)
 	e.reg.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	if err := e.open(ctx); err != nil {
 		return nil, errors.Join(err, e.close())
@@ -151,7 +153,8 @@ func (e *Engine) openServers() (err error) {
 	if e.tokens, err = auth.Open(auth.Config{File: e.cfg.Tenants.TokenFile, MultiTenant: e.cfg.MultiTenant}, e.log); err != nil {
 		return fmt.Errorf("tenants.token_file: %w", err)
 	}
-	if e.http, err = listen("HTTP API", "server.http_listen_port", cmp.Or(s.HTTPAddress, e.cfg.APIHost()), s.HTTPPort); err != nil {
+	e.http, err = e.listen("HTTP API", "server.http_listen_port", cmp.Or(s.HTTPAddress, e.cfg.APIHost()), s.HTTPPort)
+	if err != nil {
 		return err
 	}
 	if conf := certs.Clients(); conf != nil && certs.AcceptsPlain() {
@@ -160,7 +163,9 @@ func (e *Engine) openServers() (err error) {
 		e.http, e.https = tls.NewListener(e.http, conf), true
 	}
 	e.closers = append(e.closers, e.http.Close)
-	if e.grpc, err = listen("gRPC for other nodes", "server.grpc_listen_port", cmp.Or(s.GRPCAddress, e.cfg.ListenHost()), s.GRPCPort); err != nil {
+	grpcHost := cmp.Or(s.GRPCAddress, e.cfg.ListenHost())
+	e.grpc, err = e.listen("gRPC for other nodes", "server.grpc_listen_port", grpcHost, s.GRPCPort)
+	if err != nil {
 		return err
 	}
 	e.closers = append(e.closers, e.grpc.Close)
@@ -226,6 +231,7 @@ func (e *Engine) openStorage(ctx context.Context) (err error) {
 
 func (e *Engine) openRings() (err error) {
 	e.cfg.Memberlist.Instance, e.cfg.Memberlist.HTTPPort = e.cfg.Instance.ID, uint16(e.http.Addr().(*net.TCPAddr).Port)
+	e.cfg.Memberlist.Network = e.env
 	grpcPort := e.grpc.Addr().(*net.TCPAddr).Port
 	if e.rings, err = openRings(&e.cfg, grpcPort, e.tls, &e.ready, e.log, e.reg); err != nil {
 		return err
@@ -237,6 +243,7 @@ func (e *Engine) openRings() (err error) {
 	if l := e.cfg.Server.GRPCTLS; l != nil && l.ComponentNames != "" {
 		e.peers.CallQueriersWith(e.nodeTLS.DialingQueriers)
 	}
+	e.peers.DialWith(e.dialer())
 	e.peers.Bound(e.memory)
 	e.closers = append(e.closers, e.peers.Close)
 	e.services = append(e.services, service{"idle connections", e.closeIdle})

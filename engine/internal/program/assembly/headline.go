@@ -122,8 +122,11 @@ func (e *Engine) readOwnView(ctx context.Context) (*model.Snapshot, error) {
 // ownClient returns a client that starts at this process.
 func (e *Engine) ownClient() (*client.Client, error) {
 	cfg := client.Config{Label: e.cfg.Memberlist.ClusterLabel, TLS: e.tls.Dialing(),
-		HTTPPort: e.http.Addr().(*net.TCPAddr).Port}
+		HTTPPort: e.http.Addr().(*net.TCPAddr).Port, Dial: e.dialer()}
 	others := &http.Transport{TLSClientConfig: cfg.TLS, DisableKeepAlives: true}
+	if cfg.Dial != nil {
+		others.DialContext = func(ctx context.Context, _, addr string) (net.Conn, error) { return cfg.Dial(ctx, addr) }
+	}
 	cfg.HTTPClient = &http.Client{Transport: ownPages{e.mux, others}}
 	if e.rings.cluster != nil {
 		cfg.Seeds = []string{e.rings.cluster.Addr()}

@@ -53,8 +53,8 @@ func OpenBucket(ctx context.Context, c *config.BucketConfig) (bucket.Bucket, err
 }
 
 // DialNodes returns a client with which a command calls running processes as one of them.
-func DialNodes(cfg *config.Config, log *slog.Logger) (_ *peer.Client, err error) {
-	e := &Engine{cfg: *cfg, log: log}
+func DialNodes(ctx context.Context, cfg *config.Config, log *slog.Logger) (_ *peer.Client, err error) {
+	e := &Engine{cfg: *cfg, log: log, env: environmentOf(ctx)}
 	e.tls, err = security.Open(cfg.TLS, log)
 	if err != nil {
 		return nil, err
@@ -63,7 +63,9 @@ func DialNodes(cfg *config.Config, log *slog.Logger) (_ *peer.Client, err error)
 	if err != nil {
 		return nil, err
 	}
-	return peer.NewClient(certs.Dialing), nil
+	nodes := peer.NewClient(certs.Dialing)
+	nodes.DialWith(e.dialer())
+	return nodes, nil
 }
 
 // NotedRules is [TenantRules] for a bucket that has noted a retention. A backup must not fail for an overrides file

@@ -30,8 +30,8 @@ import (
 )
 
 // listen binds a port. Its error names the setting to change.
-func listen(what, key, host string, port int) (net.Listener, error) {
-	l, err := net.Listen("tcp", net.JoinHostPort(host, strconv.Itoa(port)))
+func (e *Engine) listen(what, key, host string, port int) (net.Listener, error) {
+	l, err := e.bind(net.JoinHostPort(host, strconv.Itoa(port)))
 	if err != nil {
 		return nil, fmt.Errorf("%s (%s): %w", what, key, err)
 	}

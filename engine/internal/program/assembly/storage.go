@@ -83,6 +83,9 @@ func (e *Engine) takesSpans() bool {
 func openBucket(ctx context.Context, c *config.BucketConfig) (bucket.Bucket, error) {
 	ctx, cancel := context.WithTimeout(ctx, openTimeout)
 	defer cancel()
+	if env := environmentOf(ctx); env != nil {
+		return env.OpenBucket(ctx, c)
+	}
 	switch c.Backend {
 	case "s3":
 		return s3.Open(ctx, c.S3)

@@ -84,7 +84,7 @@ func (e *Engine) openWorker() error {
 		})
 	}
 	e.services = append(e.services, service{config.TargetWorker, run})
-	if e.cfg.Storage.Trace.Backend != "local" {
+	if e.cfg.Storage.Trace.Backend != "local" && e.env == nil { // it opens a connection of its own to the store
 		e.services = append(e.services, service{"lifecycle rules", e.watchLifecycle})
 	}
 	return nil

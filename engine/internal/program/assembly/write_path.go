@@ -135,7 +135,7 @@ func (e *Engine) openDistributor() error {
 	}
 	e.receiver, err = receiver.Open(receiver.Config{
 		Endpoints: endpoints, Kafka: rc.Kafka, MaxMessage: rc.MaxMessageBytes, MultiTenant: e.cfg.MultiTenant,
-		Tokens: e.tokens,
+		Tokens: e.tokens, Listen: e.bind,
 	}, func(ctx context.Context, tenantID string, otlp []byte) (receiver.Outcome, error) {
 		e.awaitFirstView(ctx)
 		out, err := d.Push(ctx, tenantID, otlp)

@@ -308,7 +308,7 @@ func (b *backupCommand) addBackup(
 // flush makes the running processes upload their recent spans, and returns what they have not. The older spans are
 // worth a backup also then, so only a mistake in the flags is an error.
 func (b *backupCommand) flush(ctx context.Context, cfg *config.Config, src bucket.Bucket) ([]string, error) {
-	nodes, err := assembly.DialNodes(cfg, slog.New(slog.DiscardHandler))
+	nodes, err := assembly.DialNodes(ctx, cfg, slog.New(slog.DiscardHandler))
 	if err != nil {
 		return nil, err
 	}

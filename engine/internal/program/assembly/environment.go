@@ -1,0 +1,47 @@
+package assembly
+
+import (
+	"context"
+	"net"
+
+	"github.com/ringctl/ringctl/engine/bucket"
+	"github.com/ringctl/ringctl/engine/internal/program/config"
+)
+
+// Environment replaces the network and the object storage of a process, so that the robustness test can run whole
+// clusters in virtual time. It carries gossip, the calls between nodes, the HTTP API and the receivers over TCP.
+type Environment interface {
+	Listen(ctx context.Context, addr string) (net.Listener, error)
+	Dial(ctx context.Context, addr string) (net.Conn, error)
+	OpenBucket(ctx context.Context, c *config.BucketConfig) (bucket.Bucket, error)
+}
+
+type environmentKey struct{}
+
+// WithEnvironment returns a context with which [Open] and the commands on buckets use env instead of the real network
+// and the real buckets.
+func WithEnvironment(ctx context.Context, env Environment) context.Context {
+	return context.WithValue(ctx, environmentKey{}, env)
+}
+
+// environmentOf returns nil if the process runs in the real environment.
+func environmentOf(ctx context.Context) Environment {
+	env, _ := ctx.Value(environmentKey{}).(Environment)
+	return env
+}
+
+// bind opens a TCP port.
+func (e *Engine) bind(addr string) (net.Listener, error) {
+	if e.env != nil {
+		return e.env.Listen(context.Background(), addr)
+	}
+	return net.Listen("tcp", addr)
+}
+
+// dialer returns nil for the real network, for which each client has settings of its own.
+func (e *Engine) dialer() func(ctx context.Context, addr string) (net.Conn, error) {
+	if e.env == nil {
+		return nil
+	}
+	return e.env.Dial
+}
