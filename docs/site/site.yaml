@@ -51,6 +51,7 @@ nav:
   - Project:
       - project/*
       - architecture.md
+      - robustness.md
       - thresholds.md
       - dependencies.md
       - Decisions: [decisions/*]

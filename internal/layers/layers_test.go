@@ -182,36 +182,37 @@ var layers = map[string]string{
 
 	"engine/internal/support/machine": "engine/folderlock engine/tenant", // checks at the start
 
-	"engine/enginetest":       "*",
-	"engine/ring/vectorcheck": "*",
-	"cmd/tempod":              "engine",
-	"bench/gen":               "",
-	"bench/scale":             "engine/trace engine/bucket engine/bucket/local engine/block engine/catalog engine/compactor engine/recent engine/backendworker", // a large bucket
-	"bench/internal/shapes":   "engine/trace",
-	"bench/e2e":               "bench/gen bench/internal/shapes engine/block/parquet", // sizes of the columns of a block
-	"bench/shift":             "engine/block engine/block/parquet",                    // copies of a block
-	"docs":                    "",                                                     // documents that tempod serves
-	"deploy/packages":         "",
-	"deploy/helm":             "", // tests only
-	"internal/await":          "", // waits for processes in tests
-	"internal/httpserve":      "", // shutdown of HTTP servers
-	"internal/grpcserve":      "", // and of gRPC servers
-	"internal/backoff":        "", // delays between retries
-	"internal/testbin":        "", // the programs, for tests
-	"internal/testsize":       "", // quick and long tests
-	"internal/clock":          "", // sleeps that end with a context
-	"internal/resolve":        "client/model internal/humanize",
-	"internal/humanize":       "",                           // text of messages
-	"internal/lease":          "engine/ringapi",             // leases on instances, for tempod and the client
-	"internal/traceapi":       "",                           // deletions and pins over HTTP, for tempod and ringctl
-	"internal/product":        "engine/ring engine/ringapi", // what differs between the products
-	"internal/shell":          "",                           // command lines to paste
-	"internal/yamltree":       "",                           // configuration files as trees
-	"internal/script":         "",                           // runs text scripts as tests
-	"internal/reference":      "internal/script",            // generates docs/reference in tests
-	"internal/layers":         "",
-	"internal/release":        "",
-	"internal/released":       "internal/reference",
+	"engine/enginetest":                  "*",
+	"engine/internal/program/robustness": "",
+	"engine/ring/vectorcheck":            "*",
+	"cmd/tempod":                         "engine",
+	"bench/gen":                          "",
+	"bench/scale":                        "engine/trace engine/bucket engine/bucket/local engine/block engine/catalog engine/compactor engine/recent engine/backendworker", // a large bucket
+	"bench/internal/shapes":              "engine/trace",
+	"bench/e2e":                          "bench/gen bench/internal/shapes engine/block/parquet", // sizes of the columns of a block
+	"bench/shift":                        "engine/block engine/block/parquet",                    // copies of a block
+	"docs":                               "",                                                     // documents that tempod serves
+	"deploy/packages":                    "",
+	"deploy/helm":                        "", // tests only
+	"internal/await":                     "", // waits for processes in tests
+	"internal/httpserve":                 "", // shutdown of HTTP servers
+	"internal/grpcserve":                 "", // and of gRPC servers
+	"internal/backoff":                   "", // delays between retries
+	"internal/testbin":                   "", // the programs, for tests
+	"internal/testsize":                  "", // quick and long tests
+	"internal/clock":                     "", // sleeps that end with a context
+	"internal/resolve":                   "client/model internal/humanize",
+	"internal/humanize":                  "",                           // text of messages
+	"internal/lease":                     "engine/ringapi",             // leases on instances, for tempod and the client
+	"internal/traceapi":                  "",                           // deletions and pins over HTTP, for tempod and ringctl
+	"internal/product":                   "engine/ring engine/ringapi", // what differs between the products
+	"internal/shell":                     "",                           // command lines to paste
+	"internal/yamltree":                  "",                           // configuration files as trees
+	"internal/script":                    "",                           // runs text scripts as tests
+	"internal/reference":                 "internal/script",            // generates docs/reference in tests
+	"internal/layers":                    "",
+	"internal/release":                   "",
+	"internal/released":                  "internal/reference",
 	// the parts of the client; each imports only those above it
 	"client/internal/transport": clientBase + " engine/kv engine/kv/consulkv engine/kv/etcdkv",
 	"client/internal/source":    clientBase + " engine/kv engine/ring engine/partition",
@@ -432,7 +433,7 @@ func TestLayersOfFolders(t *testing.T) {
 }
 
 // Linking the whole engine takes seconds, so other tests start the program from testbin. The example of package engine
-// has to link it, because it shows how to embed it.
+// has to link it, because it shows how to embed it. The robustness test runs it in virtual time.
 func TestFewTestsLinkTheEngine(t *testing.T) {
 	testsize.OnlyLong(t)
 	const format = `{{range .Deps}}{{if eq . "` + module + `engine/mcpserver"}}{{$.ImportPath}}{{end}}{{end}}`
@@ -441,7 +442,8 @@ func TestFewTestsLinkTheEngine(t *testing.T) {
 		t.Fatal(err)
 	}
 	got := regexp.MustCompile(`(?m)\w+\.test$`).FindAllString(string(out), -1)
-	if want := []string{"engine.test", "enginetest.test", "assembly.test", "cli.test"}; !slices.Equal(got, want) {
+	want := []string{"engine.test", "enginetest.test", "assembly.test", "cli.test", "robustness.test"}
+	if !slices.Equal(got, want) {
 		t.Errorf("%v link the whole engine, want only %v", got, want)
 	}
 }

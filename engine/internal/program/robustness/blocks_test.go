@@ -1,0 +1,111 @@
+package robustness
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	tracepb "go.opentelemetry.io/proto/otlp/trace/v1"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/ringctl/ringctl/engine/block"
+	"github.com/ringctl/ringctl/engine/bucket"
+	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/tenant"
+)
+
+// The test reads each block that reaches the bucket. It needs the spans of a block to know what the loss of the block
+// destroys, and to tell a known fault about recent data from the loss of an uploaded span.
+
+type storedBlock struct {
+	id    block.ID
+	spans []*span
+}
+
+// newBucket returns an empty bucket for the traces.
+func (w *world) newBucket() *store {
+	s := newStore()
+	w.blocks = nil
+	s.written = func(name string) {
+		path := strings.Split(name, "/")
+		if len(path) == 3 && path[0] == tenant.Default && path[2] == block.MetaName {
+			w.inTurn(func() { w.noteBlock(s, path[1]) })
+		}
+	}
+	return s
+}
+
+func (w *world) noteBlock(s *store, id block.ID) {
+	if s != w.stores["traces"] || slices.ContainsFunc(w.blocks, func(b storedBlock) bool { return b.id == id }) {
+		return
+	}
+	meta, ids, err := readSpanIDs(context.WithoutCancel(w.ctx), s, id)
+	if err != nil {
+		w.note("  block %s cannot be read: %v", id, err)
+		return
+	}
+	b := storedBlock{id: id}
+	for _, s := range w.model.spans {
+		if ids[s.id] {
+			b.spans = append(b.spans, s)
+		}
+		if ids[s.id] && s.uploadedAt.IsZero() {
+			s.uploadedAt = time.Now()
+		}
+	}
+	w.blocks = append(w.blocks, b)
+	switch {
+	case meta.Settled:
+		w.counts["settled blocks"]++
+	case len(meta.Replaces) > 0:
+		w.counts["merged blocks"]++
+	}
+}
+
+func readSpanIDs(ctx context.Context, s *store, id block.ID) (*block.Meta, map[[8]byte]bool, error) {
+	b, err := block.Open(ctx, s, tenant.Default, id, block.OpenOptions{})
+	if err != nil {
+		return nil, nil, err
+	}
+	ids := map[[8]byte]bool{}
+	for _, segment := range b.Segments() {
+		rows := make([]uint32, segment.Info().Rows)
+		for i := range rows {
+			rows[i] = uint32(i)
+		}
+		err := segment.Spans(ctx, rows, func(raw columnar.RawSpan) error {
+			var s tracepb.Span
+			if err := proto.Unmarshal(raw.Span, &s); err != nil {
+				return err
+			}
+			ids[[8]byte(s.GetSpanId())] = true
+			return nil
+		})
+		if err != nil {
+			return nil, nil, err
+		}
+	}
+	return b.Meta(), ids, nil
+}
+
+func (w *world) loseBlock(s step) {
+	traces := w.stores["traces"]
+	for _, b := range slices.Backward(w.blocks) {
+		path := block.Path(tenant.Default, b.id)
+		_, err := traces.Stat(w.ctx, path+block.MetaName)
+		if err != nil || !slices.ContainsFunc(b.spans, func(sent *span) bool { return sent.name == s[1] }) {
+			continue
+		}
+		_, err = bucket.DeletePrefix(w.ctx, traces, path)
+		w.must(err)
+		w.note("  block %s with %d spans is gone", b.id, len(b.spans))
+		w.counts["lost blocks"]++
+		lost(b.spans)
+		for _, s := range b.spans {
+			s.uploadedAt = time.Time{}
+		}
+		w.promises.excuse(recoveryTime+w.layout.waits().listed(), queries)
+		return
+	}
+}

@@ -1,0 +1,99 @@
+package robustness
+
+import (
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+)
+
+// disk is the data directory of a node. The times are facts for known_test.go; each is zero if it has not happened.
+type disk struct {
+	node *node
+	dir  string
+
+	awayUntil   time.Time // when its process last returned
+	leftAt      time.Time // its process was last asked to shut down
+	forgottenAt time.Time
+	lostAt      time.Time
+	// calledSafe says that it was destroyed after ringctl had said that the cluster no longer needs it.
+	calledSafe, downWhenCalledSafe bool
+}
+
+func (w *world) newDisk(n *node) *disk { return &disk{node: n, dir: w.newDirectory(n.name)} }
+
+func (w *world) newDirectory(name string) string {
+	w.directories++
+	dir := filepath.Join(w.root, fmt.Sprint(name, ".", w.directories))
+	w.must(os.Mkdir(dir, 0o700))
+	return dir
+}
+
+// destroyDisk takes the disk of a node that is down. The node gets an empty disk if it starts again.
+func (w *world) destroyDisk(n *node) {
+	if n.disk != nil {
+		n.disk.lostAt, n.disk = time.Now(), nil
+	}
+}
+
+// moveDisk gives a disk a new directory with a copy of its files. tempod reads the time at which some files were
+// written, so the copies get their times by the virtual clock.
+func (w *world) moveDisk(d *disk) {
+	from := d.dir
+	d.dir = w.newDirectory(d.node.name)
+	w.clocks.compare()
+	w.must(filepath.WalkDir(from, func(path string, entry fs.DirEntry, err error) error {
+		to := d.dir + strings.TrimPrefix(path, from)
+		switch {
+		case err != nil:
+			return err
+		case entry.Name() == "reserve": // megabytes of noise, which tempod writes again
+			return fs.SkipDir
+		case entry.IsDir():
+			return os.MkdirAll(to, 0o700)
+		}
+		return w.copyFile(path, to)
+	}))
+}
+
+func (w *world) copyFile(from, to string) error {
+	info, err := os.Stat(from)
+	if err != nil {
+		return err
+	}
+	content, err := os.ReadFile(from)
+	if err != nil {
+		return err
+	}
+	if err := os.WriteFile(to, content, 0o600); err != nil {
+		return err
+	}
+	return os.Chtimes(to, time.Time{}, w.clocks.virtual(info.ModTime()))
+}
+
+// clocks holds readings of the real clock, which dates files, together with the virtual time of each reading.
+type clocks []struct{ real, virtual time.Time }
+
+func (c *clocks) compare() {
+	var now syscall.Timeval
+	if syscall.Gettimeofday(&now) == nil { // package time knows only the virtual clock
+		*c = append(*c, struct{ real, virtual time.Time }{time.Unix(0, now.Nano()), time.Now()})
+	}
+}
+
+// virtual returns the first virtual time that is known to be after a time of the real clock. A time from outside the
+// run of this history is a virtual time already.
+func (c *clocks) virtual(t time.Time) time.Time {
+	readings := *c
+	i, _ := slices.BinarySearchFunc(readings, t, func(r struct{ real, virtual time.Time }, t time.Time) int {
+		return r.real.Compare(t)
+	})
+	if i == len(readings) || t.Before(readings[0].real.Add(-time.Second)) {
+		return t
+	}
+	return readings[i].virtual
+}

@@ -1,0 +1,192 @@
+package robustness
+
+import (
+	"time"
+
+	"github.com/ringctl/ringctl/client/model"
+)
+
+// A test that accepts every refusal proves little. These rules demand an answer wherever the manual promises one.
+const (
+	ruleAvailable = "a request succeeds while the faults are within the margin of the cluster"
+	ruleReady     = "a process becomes ready when the faults have ended"
+	ruleHeadline  = "the headline does not say that requests work while they keep failing"
+)
+
+const (
+	// recoveryTime is the time after the end of the faults within which all requests succeed again. It covers the
+	// timeout of heartbeats, and the interval at which the sides of a split try to join again.
+	recoveryTime = 3 * time.Minute
+	// headlineDelay is the time for which requests may fail before the headline says so.
+	headlineDelay = time.Minute
+)
+
+// recoveryAfterLoss replaces recoveryTime if replicas or blocks are gone for good. Results are then marked until the
+// spans that these may have had must be in listed blocks.
+func (w *world) recoveryAfterLoss() time.Duration {
+	waits := w.layout.waits()
+	return recoveryTime + 2*waits.cut + 2*waits.poll
+}
+
+// The kinds of requests.
+const (
+	writes = iota
+	queries
+)
+
+// promises knows from which time requests must succeed.
+//
+// The manual promises that a cluster with three copies serves all requests while one replica is absent, or one zone of
+// replicas. It promises the same for any stop that can-stop allows, and it promises that writes do not need the bucket.
+type promises struct {
+	suspended [2]bool      // by the kind of request: the faults exceed the margin
+	from      [2]time.Time // the end of the recovery
+	// failingSince has the start of the first failure in a series during which the headline said that all is well.
+	failingSince map[series]time.Time
+}
+
+// series identifies the requests of one kind to one process.
+type series struct {
+	process *process
+	what    string
+}
+
+// holds reports whether a request was certain to succeed.
+func (p *promises) holds(kind int, r request) bool {
+	return !p.suspended[kind] && !p.from[kind].After(r.from)
+}
+
+// excuse lets requests fail for some time.
+func (p *promises) excuse(d time.Duration, kinds ...int) {
+	for _, kind := range kinds {
+		p.from[kind] = later(p.from[kind], time.Now().Add(d))
+	}
+}
+
+// reassess follows every fault and every repair.
+func (w *world) reassess() {
+	w.noteChange()
+	p := &w.promises
+	beyond := w.isSplit() || w.exceedsMargin(func(n *node) bool { return n.condition != running })
+	suspended := [2]bool{writes: beyond, queries: beyond || w.stores["traces"].condition != bucketUp}
+	for kind := range suspended {
+		if p.suspended[kind] && !suspended[kind] {
+			p.excuse(recoveryTime, kind)
+		}
+	}
+	p.suspended = suspended
+	// A replica that has just returned may not have caught up.
+	if w.exceedsMargin(func(n *node) bool { return n.condition != running || time.Since(n.backAt) < recoveryTime }) {
+		p.excuse(recoveryTime, writes, queries)
+	}
+	clear(p.failingSince)
+}
+
+func (w *world) isSplit() bool { return len(w.network.sides) > 0 }
+
+// exceedsMargin reports whether the manual lets requests fail while some replicas are absent.
+func (w *world) exceedsMargin(absent func(*node) bool) bool {
+	present, failed := map[int]int{}, map[int]map[string]bool{} // by partition
+	copies := w.lowestFactor()
+	for _, n := range w.nodesWhere(func(n *node) bool { return n.replica && n.isMember() }) {
+		if failed[n.partition] == nil {
+			failed[n.partition] = map[string]bool{}
+		}
+		switch {
+		case !absent(n):
+			present[n.partition]++
+		case n.zone != "":
+			failed[n.partition][n.zone] = true
+		default:
+			failed[n.partition][n.name] = true
+		}
+	}
+	for partition, units := range failed {
+		needed := w.highestFactor()
+		if w.layout.shape == shapePartitions {
+			copies = present[partition] + len(units)
+			needed = copies
+		}
+		margin := (copies - 1) / 2
+		if len(units) > margin || present[partition] < needed-margin {
+			return true
+		}
+	}
+	return false
+}
+
+func (w *world) lowestFactor() int {
+	factor := w.factor
+	for _, n := range w.nodesWhere((*node).isMember) {
+		factor = min(factor, n.factor)
+	}
+	return factor
+}
+
+func (w *world) highestFactor() int {
+	factor := 1
+	for _, n := range w.nodesWhere((*node).isMember) {
+		factor = max(factor, n.factor)
+	}
+	return factor
+}
+
+// stopAllowed records that ringctl has allowed a stop, and so vouches for the replicas that have just returned.
+func (w *world) stopAllowed() {
+	for _, n := range w.nodes {
+		n.backAt = time.Time{}
+	}
+}
+
+// judgeOutcome checks a request that has succeeded, or has failed or was marked as partial. It reports whether the
+// request should be repeated soon, to see if the headline learns of the failure.
+func (w *world) judgeOutcome(n *node, p *process, kind int, what string, r request, failure error) (repeat bool) {
+	key := series{p, what}
+	if failure == nil {
+		delete(w.promises.failingSince, key)
+		return false
+	}
+	w.counts["refused requests"]++
+	if n.process != p || n.condition != running { // the fault of this very process has interrupted the request
+		return false
+	}
+	if w.promises.holds(kind, r) {
+		w.violate(ruleAvailable, w.explainRefusal(kind, failure), "%s at %s failed: %v", what, n.name, failure)
+		return false
+	}
+	headline := w.readHeadline()
+	if [...]model.Service{writes: headline.Writes, queries: headline.Queries}[kind] != model.Working {
+		delete(w.promises.failingSince, key)
+		return false
+	}
+	if w.promises.failingSince == nil {
+		w.promises.failingSince = map[series]time.Time{}
+	}
+	since, continues := w.promises.failingSince[key]
+	if !continues {
+		w.promises.failingSince[key] = r.to
+	}
+	if continues && r.from.Sub(since) >= headlineDelay {
+		w.violate(ruleHeadline, w.explainHeadline(n), "%s at %s has failed for %s, but the headline is %q: %v",
+			what, n.name, r.to.Sub(since).Round(time.Second), headline, failure)
+		return false
+	}
+	return true
+}
+
+// requireReady checks that nodes become ready.
+func (w *world) requireReady(nodes []*node) {
+	for _, n := range nodes {
+		if w.violation == nil && !w.awaitReady([]*node{n}) {
+			w.violate(ruleReady, nil, "%s", n.whyNotReady())
+		}
+	}
+}
+
+// noteExit checks a process that has ended by itself. Only a bucket that fails may cause that.
+func (w *world) noteExit(n *node, err error) {
+	w.note("  %s has ended: %v", n.name, err)
+	if w.promises.holds(queries, request{from: time.Now().Add(-time.Minute)}) {
+		w.violate(ruleReady, nil, "%s has ended by itself: %v", n.name, err)
+	}
+}

@@ -1,0 +1,169 @@
+package robustness
+
+import (
+	"flag"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/ringctl/ringctl/engine/bucket"
+	"github.com/ringctl/ringctl/engine/bucket/buckettest"
+	"github.com/ringctl/ringctl/internal/testsize"
+)
+
+var (
+	firstSeed   = flag.Uint64("seed", 1, "the seed of the first random history")
+	histories   = flag.Uint64("histories", 0, "the number of random histories; 0: a few, or more with RINGCTL_TEST_LONG")
+	runFor      = flag.Duration("for", 0, "play random histories for this real time, instead of a number of them")
+	shortenRuns = flag.Int("shorten", 40, "the number of runs with which a failed history is shortened")
+	matching    = flag.String("matching", "", "play only the random histories whose text matches this regular expression")
+	find        = flag.String("find", "", "do not tolerate the known fault with this name")
+	historyFile = flag.String("history", "", "TestSavedHistories plays only this file")
+	logFile     = flag.String("logs", "", "write the logs of all processes to this file")
+)
+
+func testOptions(t *testing.T) options {
+	t.Helper()
+	testsize.NotShort(t)
+	o := options{tolerated: knownFaults}
+	if *find != "" {
+		o = o.without(t, *find)
+	}
+	if *logFile != "" {
+		f, err := os.Create(*logFile)
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { f.Close() })
+		o.logs = f
+	}
+	return o
+}
+
+// without returns options that do not tolerate a known fault.
+func (o options) without(t *testing.T, name string) options {
+	t.Helper()
+	isIt := func(k *knownFault) bool { return k.name == name }
+	if !slices.ContainsFunc(knownFaults, isIt) {
+		t.Fatalf("known_test.go has no fault %q", name)
+	}
+	o.tolerated = slices.DeleteFunc(slices.Clone(o.tolerated), isIt)
+	return o
+}
+
+func describe(h history, o outcome) string {
+	text := fmt.Sprintf("broken rule: %s\n%s\n", o.violation.rule, o.violation.text)
+	if known := o.violation.known; known != nil {
+		text += fmt.Sprintf("This is the known fault %s. %s\n", known.name, known.text)
+	}
+	return fmt.Sprintf("%s\nwhat happened:\n%s\n\nthe history, for a file in testdata:\n%s",
+		text, strings.Join(o.diary, "\n"), h)
+}
+
+func TestRandomHistories(t *testing.T) {
+	o, began := testOptions(t), time.Now()
+	number := *histories
+	if number == 0 {
+		number = testsize.Pick[uint64](3, 40)
+	}
+	counts, lasted, n := map[string]int{}, time.Duration(0), uint64(0)
+	selects := regexp.MustCompile(*matching)
+	for seed := *firstSeed; time.Since(began) < *runFor || (*runFor == 0 && n < number); seed++ {
+		h, started := generate(seed), time.Now()
+		if !selects.MatchString(h.String()) {
+			continue
+		}
+		n++
+		fmt.Printf("seed %d: %s", seed, &h.layout) // a panic of tempod would lose the log of the test
+		result := play(t, h, o)
+		fmt.Printf(": %s in %s\n", result.lasted.Round(time.Minute), time.Since(started).Round(100*time.Millisecond))
+		for name, count := range result.counts {
+			counts[name] += count
+		}
+		lasted += result.lasted
+		if result.violation != nil {
+			h, result = shorten(h, result, *shortenRuns, func(h history) outcome { return play(t, h, o) })
+			t.Errorf("seed %d, the history number %d of this run\n%s", seed, n, describe(h, result))
+			if failsFast := flag.Lookup("test.failfast"); failsFast.Value.String() == "true" {
+				break
+			}
+		}
+	}
+	t.Logf("%d histories lasted %s", n, lasted.Round(time.Minute))
+	for _, name := range slices.Sorted(maps.Keys(counts)) {
+		t.Logf("%7d %s", counts[name], name)
+	}
+	if counts["compared results"] == 0 || counts["acknowledged exports"] == 0 {
+		t.Errorf("got %v, want results and exports", counts)
+	}
+}
+
+func readHistory(t *testing.T, file string) history {
+	t.Helper()
+	text, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	h, err := parseHistory(string(text))
+	if err != nil {
+		t.Fatalf("%s: %v", file, err)
+	}
+	return h
+}
+
+// TestSavedHistories plays the histories that once failed.
+func TestSavedHistories(t *testing.T) {
+	o := testOptions(t)
+	files, _ := filepath.Glob("testdata/*.txt")
+	if *historyFile != "" {
+		files = []string{*historyFile}
+	}
+	for _, file := range files {
+		t.Run(filepath.Base(file), func(t *testing.T) {
+			h := readHistory(t, file)
+			if result := play(t, h, o); result.violation != nil {
+				t.Error(describe(h, result))
+			} else if *historyFile != "" {
+				t.Logf("%s\n%v", strings.Join(result.diary, "\n"), result.counts)
+			}
+		})
+	}
+}
+
+// TestKnownFaultsStillShow keeps the list of known faults short, and proves that the test notices each of them.
+func TestKnownFaultsStillShow(t *testing.T) {
+	testsize.OnlyLong(t)
+	o := testOptions(t)
+	for _, fault := range knownFaults {
+		t.Run(fault.name, func(t *testing.T) {
+			h := readHistory(t, filepath.Join("testdata", "known", fault.name+".txt"))
+			switch result := play(t, h, o.without(t, fault.name)); {
+			case result.violation == nil:
+				t.Errorf("got no violation, want the fault; if it is fixed, remove it from known_test.go\n%s\n%v",
+					strings.Join(result.diary, "\n"), result.counts)
+			case result.violation.known != fault:
+				t.Error(describe(h, result))
+			}
+		})
+	}
+}
+
+func TestHistoriesCanBeSaved(t *testing.T) {
+	for seed := range uint64(200) {
+		want := generate(seed)
+		got, err := parseHistory(want.String())
+		if err != nil || got.String() != want.String() || got.layout != want.layout {
+			t.Fatalf("seed %d: got %v and\n%s\nwant\n%s", seed, err, got, want)
+		}
+	}
+}
+
+func TestSimulatedBucketKeepsTheContract(t *testing.T) {
+	buckettest.Run(t, func(*testing.T) bucket.Bucket { return newStore() })
+}

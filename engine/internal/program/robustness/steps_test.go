@@ -1,0 +1,166 @@
+package robustness
+
+import (
+	"slices"
+	"time"
+)
+
+// stepKinds has the verbs of a history. NAME is the name of an export, and NODE the name of a node.
+var stepKinds = map[string]func(*world, step){
+	"send": (*world).send, // NAME [OPTION…]: see there
+	"wait": (*world).wait, // TIME
+
+	"stop":       (*world).stop,      // NODE…: SIGTERM
+	"crash":      (*world).crash,     // NODE…: SIGKILL
+	"power-off":  (*world).powerOff,  // NODE…: SIGKILL, and the machine does not respond until it starts again
+	"hang":       (*world).hang,      // NODE…
+	"start":      (*world).start,     // NODE…: starts a node that is down or new, or lets a hanging node go on
+	"wipe":       (*world).wipe,      // NODE…: destroys the disk of a node that is down
+	"abandon":    (*world).abandon,   // NODE: a node that is down never returns, and the operator forgets it
+	"split":      (*world).split,     // NODE…: cuts the nodes off from the others; without nodes, it ends the split
+	"bucket":     (*world).setBucket, // CONDITION: up, down, hangs, slow or flaky
+	"lose-block": (*world).loseBlock, // NAME: removes the newest block that has spans of the export
+
+	"restart":    (*world).restart,      // NODE…: restarts each node in turn, when can-stop allows that
+	"drain":      (*world).drain,        // NODE: drains an ingester, and removes it with its disk
+	"forget":     (*world).forget,       // NODE: removes a node that is not running from all rings
+	"factor":     (*world).setFactor,    // N: changes the replication factor as the manual says
+	"deactivate": (*world).deactivate,   // PARTITION
+	"activate":   (*world).activate,     // PARTITION
+	"retire":     (*world).retire,       // PARTITION: follows the next steps that ringctl shows for an INACTIVE partition
+	"delete":     (*world).deleteTraces, // NAME: deletes two traces of the export
+	"pin":        (*world).pin,          // NAME: pins the last trace of the export
+	"unpin":      (*world).unpin,        // NAME
+
+	"backup":  (*world).backUp,
+	"prune":   (*world).prune,   // N: keeps the last backups
+	"merge":   (*world).merge,   // oldest|latest: tempod restore --merge
+	"rebuild": (*world).rebuild, // oldest|latest: destroys the bucket and all disks, and restores a backup
+
+	"recover": (*world).recover, // ends all faults, and checks every entrance; each history ends with it
+}
+
+func (w *world) wait(s step) {
+	d, err := time.ParseDuration(s[1])
+	w.must(err)
+	for end := time.Now().Add(d); w.violation == nil && time.Now().Before(end); {
+		w.sleep(min(time.Until(end), time.Minute))
+	}
+}
+
+func (w *world) stop(s step) { w.shutDown(w.named(s, running)) }
+
+func (w *world) crash(s step) {
+	for _, n := range w.named(s, running, hanging) {
+		w.kill(n)
+	}
+}
+
+func (w *world) powerOff(s step) {
+	for _, n := range w.named(s, running, hanging) {
+		w.network.change(func() { w.network.dark[n.ip] = true })
+		w.kill(n)
+	}
+}
+
+func (w *world) hang(s step) {
+	for _, n := range w.named(s, running) {
+		w.network.change(func() { n.process.host.frozen = true })
+		w.setCondition(n, hanging)
+	}
+}
+
+func (w *world) start(s step) {
+	for _, n := range w.named(s, unused, down, hanging) {
+		w.bringBack(n)
+	}
+}
+
+func (w *world) bringBack(n *node) {
+	if n.condition != hanging {
+		w.launch(n)
+		return
+	}
+	w.network.change(func() { n.process.host.frozen = false })
+	n.backAt, n.disk.awayUntil = time.Now(), time.Now()
+	w.setCondition(n, running)
+}
+
+func (w *world) wipe(s step) {
+	for _, n := range w.named(s, down) {
+		w.destroyDisk(n)
+	}
+}
+
+// canSpare reports whether the other members can do the work of a replica for good.
+func (w *world) canSpare(n *node) bool {
+	others := w.nodesWhere(func(other *node) bool {
+		return other != n && other.replica && other.isMember() && other.partition == n.partition
+	})
+	if w.layout.shape == shapePartitions {
+		return n.replica && len(others) > 0
+	}
+	keepsZone := slices.ContainsFunc(others, func(other *node) bool { return other.zone == n.zone })
+	isOnlySeed := w.layout.oneSeed && n == w.nodes[0]
+	return n.replica && keepsZone && !isOnlySeed && len(others) >= max(w.highestFactor(), w.factor)
+}
+
+func (w *world) abandon(s step) {
+	for _, n := range w.named(s, down) {
+		if w.canSpare(n) && w.forgetNode(n) {
+			w.destroyDisk(n)
+			w.setCondition(n, retired)
+			w.promises.excuse(w.recoveryAfterLoss(), queries)
+		}
+	}
+}
+
+func (w *world) split(s step) {
+	if w.isSplit() {
+		w.facts.splitUntil = time.Now()
+	}
+	w.network.change(func() {
+		clear(w.network.sides)
+		for _, n := range w.nodes {
+			switch {
+			case slices.Contains(s, n.name):
+				w.network.sides[n.ip] = 1
+			case len(s) > 1:
+				w.network.sides[n.ip] = 2
+			}
+		}
+	})
+	w.reassess()
+}
+
+func (w *world) setBucket(s step) {
+	w.network.change(func() { w.stores["traces"].condition = s[1] })
+	w.reassess()
+}
+
+// recover ends all faults, waits for the stated time, and checks every entrance.
+func (w *world) recover(step) {
+	w.split(step{"split"})
+	w.setBucket(step{"bucket", bucketUp})
+	members := w.nodesWhere((*node).isMember)
+	for _, n := range members {
+		if n.condition != running {
+			w.bringBack(n)
+		}
+	}
+	w.sleep(time.Until(later(w.promises.from[writes], w.promises.from[queries])))
+	w.requireReady(members)
+	for _, s := range w.model.spans {
+		w.sleep(max(time.Until(s.storedSince), 0)) // for a restore
+	}
+	for _, n := range w.entrances() {
+		w.useCluster(n, true)
+	}
+	if n := w.users.nextEntrance(w.entrances()); n != nil {
+		for i, t := range w.model.traces {
+			if i%tracesPerExport == 0 || t.deleted || !t.pinnedAt.IsZero() {
+				w.ask(n, n.process, lookUp(t))
+			}
+		}
+	}
+}
