@@ -59,8 +59,8 @@ func TestOverviewAnswersTheThreeQuestions(t *testing.T) {
 		d := drive(&fake{shots: []*model.Snapshot{s.snapshot()}, hold: true}, Options{Theme: "dark"})
 		defer d.end()
 		d.wait(time.Second)
-		for _, size := range []tea.WindowSizeMsg{{Width: 80, Height: 24}, {Width: 140, Height: 40}, {Width: 200, Height: 50}} {
-			d.Update(size)
+		for _, size := range [][2]int{{80, 24}, {140, 40}, {200, 50}} {
+			d.Update(tea.WindowSizeMsg{Width: size[0], Height: size[1]})
 			for _, want := range []string{"✗ b-1", "of keys have three healthy copies", "Cannot lose another instance",
 				"CAN LOSE  ", "takes writes"} {
 				if !strings.Contains(d.plain(), want) {

@@ -54,7 +54,8 @@ func (c *Console) ringPage(w http.ResponseWriter, req *http.Request, r *Ring) {
 	j := &data.judgement
 	j.snapshot, j.HeartbeatsOnly = c.snapshotOf(data.State, r, d, nil, nil)
 	judged, _ := j.snapshot.Ring(model.Printable(r.Key))
-	data.Ring, j.Verdict, j.Problems, j.picture = judged, judged.Verdict, judged.Problems, tracks.OfRing(j.snapshot, judged, nil)
+	data.Ring, j.Verdict, j.Problems = judged, judged.Verdict, judged.Problems
+	j.picture = tracks.OfRing(j.snapshot, judged, nil)
 	if judged.Unused {
 		j.describe(req, judged.Key, nil, nil)
 	} else {

@@ -15,6 +15,15 @@ func OfPartitions(s *model.Snapshot, r *model.PartitionRing) *Picture {
 	index := map[string]int32{}
 	for n := range r.Partitions {
 		part := &r.Partitions[n]
+		for _, o := range part.Owners {
+			if _, known := index[o.Instance]; !known {
+				index[o.Instance] = int32(len(p.Holders))
+				p.Holders = append(p.Holders, Holder{ID: o.Instance, Zone: o.Zone, State: o.State,
+					Trouble: troubleOf(o.Health, o.State, o.Readable())})
+			}
+			h := &p.Holders[index[o.Instance]]
+			h.Owns = min(h.Owns+part.Traffic, 100)
+		}
 		if part.Traffic == 0 {
 			continue
 		}
@@ -24,13 +33,6 @@ func OfPartitions(s *model.Snapshot, r *model.PartitionRing) *Picture {
 			if o.Zone == "" || (k > 0 && o.Zone == part.Owners[k-1].Zone) {
 				zones = nil
 			}
-			if _, known := index[o.Instance]; !known {
-				index[o.Instance] = int32(len(p.Holders))
-				p.Holders = append(p.Holders, Holder{ID: o.Instance, Zone: o.Zone, State: o.State,
-					Trouble: troubleOf(o.Health, o.State, o.Readable())})
-			}
-			h := &p.Holders[index[o.Instance]]
-			h.Owns = min(h.Owns+part.Traffic, 100)
 		}
 	}
 	if len(p.groups) == 0 {

@@ -145,7 +145,7 @@ type class struct {
 	first, second int32
 }
 
-// emptyTracks returns a bit for each zone whose holders all have the same trouble. Such a track is one gap in any order.
+// emptyTracks returns a bit for each zone whose holders all have one trouble. Such a track is one gap in any order.
 func (p *Picture) emptyTracks() (tracks uint64) {
 	for track, zone := range p.zones {
 		troubles := map[Trouble]bool{}

@@ -155,7 +155,8 @@ func (r *Raster) namesOf(track int, gap *Gap, several bool) []string {
 		return []string{h.ID + " " + state, h.Short + " " + state, h.Short}
 	}
 	state = h.predicate(true)
-	if r.emptyTracks()&(1<<track) != 0 {
+	if zone, _ := r.ZoneOf(track); r.emptyTracks()&(1<<track) != 0 && !slices.ContainsFunc(r.Holders,
+		func(o Holder) bool { return o.Zone == zone && o.Trouble == None }) {
 		return []string{r.Tracks[track] + " " + h.predicate(false), r.Tracks[track]}
 	}
 	var names []string

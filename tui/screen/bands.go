@@ -104,7 +104,7 @@ func (p *picture) drawBand(c widget.Canvas, r *tracks.Raster, track int) {
 		centerFirst(cells.Sub(1, 0, cells.W, cells.H), 1, label, p.names(arc)...)
 	}
 	for _, gap := range r.Gaps(track) {
-		_, st, names := p.gapLook(gap)
+		st, names := p.gapLook(gap)
 		cells := paint(gap.From, gap.To, st, ternary(t.Glyph.SevenBit, ".", "·"))
 		centerFirst(cells.Inset(ternary(cells.W > 12, 2, 0)), 1, st, names...) // a label must not hide the gap
 	}

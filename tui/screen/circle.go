@@ -93,27 +93,20 @@ func (p *picture) drawCircle(c widget.Canvas) {
 	p.drawMiddle(c, g)
 }
 
-// colors returns the color of each track at each step.
+// colors returns the color of each track at each step; 0 in a gap.
 func (p *picture) colors(r *tracks.Raster) [][circleSteps]widget.Color {
 	colors := make([][circleSteps]widget.Color, len(p.Tracks))
 	for track := range colors {
-		set := func(from, to int, color widget.Color) {
-			for step := from; step < to; step++ {
-				colors[track][step] = color
-			}
-		}
 		for _, arc := range r.Arcs(track) {
 			if !p.IsGap(arc.Holder) {
 				dot, _ := p.fill(arc)
 				if !p.ByZone && p.Crowded() && track%2 == 1 { // the tracks would be one surface
 					dot.Color = widget.Mix(dot.Color, p.theme.Paper, p.tint(2)/2)
 				}
-				set(arc.From, arc.To, dot.Color)
+				for step := arc.From; step < arc.To; step++ {
+					colors[track][step] = dot.Color
+				}
 			}
-		}
-		for _, gap := range r.Gaps(track) {
-			back, _, _ := p.gapLook(gap)
-			set(gap.From, gap.To, back)
 		}
 	}
 	return colors
@@ -122,7 +115,8 @@ func (p *picture) colors(r *tracks.Raster) [][circleSteps]widget.Color {
 func (p *picture) drawLabels(c widget.Canvas, g *circle, r *tracks.Raster) {
 	for track := range p.Tracks {
 		for _, gap := range r.Gaps(track) {
-			_, st, names := p.gapLook(gap)
+			st, names := p.gapLook(gap)
+			g.dot(c, track, gap, r.Mark, widget.Style{FG: st.FG})
 			g.label(c, track, gap.From, gap.To, r.Mark, st, names)
 		}
 	}
@@ -136,13 +130,32 @@ func (p *picture) drawLabels(c widget.Canvas, g *circle, r *tracks.Raster) {
 	}
 }
 
+// dot fills the cells that lie inside a gap with dots, except near the mark.
+func (g *circle) dot(c widget.Canvas, track int, gap tracks.Gap, mark int, st widget.Style) {
+	for row := range c.H {
+		for x := range c.W {
+			if g.covers(x, row, track, gap.From, gap.To, mark) {
+				c.Text(x, row, st, "·")
+			}
+		}
+	}
+}
+
+// covers reports whether both pixels of a cell are in an arc, and not near the mark.
+func (g *circle) covers(x, row, track, from, to, mark int) bool {
+	const clearance = 10 // in steps
+	for y := 2 * row; y <= 2*row+1; y++ {
+		at, step := g.at(x, y)
+		if at != track || step < from || step >= to || (mark >= 0 && max(step-mark, mark-step) <= clearance) {
+			return false
+		}
+	}
+	return true
+}
+
 // label writes the first text that fits inside an arc, as near to its middle as it can, and not across the mark.
 func (g *circle) label(c widget.Canvas, track, from, to, mark int, st widget.Style, texts []string) {
-	const stride, clearance = 4, 8 // in steps
-	inside := func(x, y int) bool {
-		at, step := g.at(x, y)
-		return at == track && step >= from && step < to && (mark < 0 || max(step-mark, mark-step) > clearance)
-	}
+	const stride = 4 // in steps
 	radius := g.outer - rimWidth - g.thick*(float64(track)+0.5)
 	for _, text := range texts {
 		w := widget.Width(text)
@@ -150,7 +163,7 @@ func (g *circle) label(c widget.Canvas, track, from, to, mark int, st widget.Sty
 			x, y := g.point(radius, float64(from+to)/2+float64((n+1)/2*stride*(1-n%2*2)))
 			left, row, fits := int(math.Round(x-float64(w)/2)), int(y/2), true
 			for i := 0; i < w && fits; i++ {
-				fits = inside(left+i, 2*row) && inside(left+i, 2*row+1)
+				fits = g.covers(left+i, row, track, from, to, mark)
 			}
 			if place := image.Rect(left, row, left+w+1, row+1); fits && !slices.ContainsFunc(g.taken, place.Overlaps) {
 				g.taken = append(g.taken, place)

@@ -40,7 +40,7 @@ func (o *Overview) View(c widget.Canvas, env Env) {
 		bands = pic.bandsPanel(title, remark, c.W, 1, facts...)
 	}
 	// The problems stand in their column while they fit, and otherwise in full in a box of their own, if it gets room.
-	problems, partitions := o.problemsPanel(c), o.partitionsPanel(env)
+	problems, partitions := o.problemsPanel(c), o.partitionsPanel(c, env)
 	inBox := problems.draw != nil && c.H >= bands.want+partitions.want+boxEdges+1+len(o.rows)+problems.least
 	rings := tablePanel(len(o.rows), 2, 0, func(c widget.Canvas) { o.ringTable(c, env, !inBox) })
 	if partitions.draw != nil { // the first few partitions say more than further rings that are healthy
@@ -136,11 +136,11 @@ func (o *Overview) problemsPanel(c widget.Canvas) panel {
 		draw: func(c widget.Canvas) { drawLines(c.Box("Problems", "").Inset(1), lines) }}
 }
 
-// mostProblems is the number of problems of one ring that are listed, and mostCalm that of the partitions.
-const mostProblems, mostCalm = 3, 6
+// mostProblems bounds the problems that are listed for one ring, and mostPartitions the partitions.
+const mostProblems, mostPartitions = 3, 6
 
 // partitionsPanel lists the partitions with their margin and next step, those that need attention first.
-func (o *Overview) partitionsPanel(env Env) panel {
+func (o *Overview) partitionsPanel(c widget.Canvas, env Env) panel {
 	ring := o.selectedRing().partitions
 	for i := 0; ring == nil && i < len(o.rings); i++ {
 		if r := o.rings[i].partitions; r != nil && !r.Unused && r.HoldsData() {
@@ -153,16 +153,37 @@ func (o *Overview) partitionsPanel(env Env) panel {
 	list := Partitions{table: table{scene: o.scene}, key: ring.Key, all: slices.Clone(client.WithRemoved(ring))}
 	attention := func(p model.Partition) int { return 2*p.Verdict.Rank() + ternary(p.State == "ACTIVE", 0, 1) }
 	slices.SortStableFunc(list.all, func(a, b model.Partition) int { return attention(b) - attention(a) })
-	return tablePanel(min(len(list.all), mostCalm), 1, 2, func(c widget.Canvas) {
-		remark, shown := states(ring.States), min(len(list.all), c.H-boxEdges-1)
+	table := list.partitionFields(ring, env.Now, c.W-boxSides).layPlain(c.W-boxSides, false)
+	next := table.at[len(table.at)-1]
+	inFull := func(p *model.Partition) []string {
+		text, _ := list.outlook(ring, p).Describe(env.Now.Local())
+		return widget.Wrap(text, next.w)
+	}
+	first, lines := list.all[:min(len(list.all), mostPartitions)], 0
+	for i := range first {
+		lines += len(inFull(&first[i]))
+	}
+	return tablePanel(lines, 1, 2, func(c widget.Canvas) {
+		room := c.H - boxEdges - 1
+		remark, shown := states(ring.States), min(len(first), room)
 		if shown < len(list.all) {
 			remark += fmt.Sprintf("; %d shown", shown)
 		}
 		in := c.Box("Partitions", remark).Inset(1)
-		table := list.partitionFields(ring, env.Now, in.W).layPlain(in.W, false)
 		table.drawHeader(in)
-		for y := range shown {
-			table.drawRow(in.Sub(0, y+1, in.W, 1), &list.all[y])
+		for i, spare := 0, room-shown; i < shown; i++ {
+			p, text := &first[i], inFull(&first[i])
+			in = in.Below(1)
+			table.drawRow(in.Top(1), p)
+			if len(text) < 2 || len(text)-1 > spare {
+				continue
+			}
+			cell := in.Sub(table.indent+next.x, 0, next.w, len(text)) // spare lines go to the next steps that were cut
+			cell.Fill(widget.Style{})
+			for y, l := range text {
+				cell.Text(0, y, outlookStyle(c.Theme, list.outlook(ring, p), p), l)
+			}
+			in, spare = in.Below(len(text)-1), spare-len(text)+1
 		}
 	})
 }
@@ -187,7 +208,7 @@ func (o *Overview) detailsPanel(c widget.Canvas) panel {
 		zones = 1 + len(r.ring.Zones)
 	}
 	least := boxEdges + len(lines)
-	return panel{least: least, want: least + zones, rank: extra + 1, draw: func(c widget.Canvas) {
+	return panel{least: least, want: least + zones, rank: extra + 1, whole: true, draw: func(c widget.Canvas) {
 		in := c.Box(r.name, r.product).Inset(1)
 		drawLines(in, lines)
 		if zones > 0 && in.H >= len(lines)+zones {

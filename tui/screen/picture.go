@@ -62,8 +62,8 @@ func (p *picture) tint(shade int) float64 {
 // hue returns the style of a holder: that of its zone, or its own in a small ring with one zone.
 func (p *picture) hue(holder int32) (st widget.Style, own bool) {
 	h := &p.Holders[holder]
-	oneZone := !slices.ContainsFunc(p.Holders, func(o tracks.Holder) bool { return o.Zone != h.Zone })
-	if oneZone && len(p.Holders) <= len(p.theme.Zones) {
+	otherZone := func(o tracks.Holder) bool { return o.Zone != h.Zone }
+	if len(p.Holders) <= len(p.theme.Zones) && !slices.ContainsFunc(p.Holders, otherZone) {
 		return p.theme.Zone(int(holder)), true
 	}
 	return p.theme.Zone(max(p.scene.Zone(h.Zone), 0)), false
@@ -119,19 +119,14 @@ func (p *picture) names(arc tracks.Arc) []string {
 	return []string{h.Short}
 }
 
-// gapLook returns the faint background of a gap, which is 0 in themes that cannot mix colors, its style and its labels.
-func (p *picture) gapLook(gap tracks.Gap) (back widget.Color, st widget.Style, names []string) {
-	t := p.theme
-	sym, st := verdict(t, gap.Trouble.Verdict())
+// gapLook returns the style of a gap and its labels. A gap has no color of its own: it is empty except for dots.
+func (p *picture) gapLook(gap tracks.Gap) (st widget.Style, names []string) {
+	sym, st := verdict(p.theme, gap.Trouble.Verdict())
 	st.Attr &^= widget.Underline
-	if t.Pictures && t.Paper != 0 {
-		back = widget.Mix(st.FG, t.Paper, 0.88)
-	}
-	st.BG = back
 	for _, name := range gap.Names {
 		names = append(names, sym+" "+name)
 	}
-	return back, st, append(names, sym)
+	return st, append(names, sym)
 }
 
 // selectedColor is the color of selected arcs and of the pointer. No zone and no warning has a similar one.

@@ -14,6 +14,8 @@ type panel struct {
 	rank int
 	// grows is true if it takes the lines that no panel wants.
 	grows bool
+	// whole is true if it has no use for a height between least and want.
+	whole bool
 	draw  func(c widget.Canvas)
 }
 
@@ -36,7 +38,7 @@ func drawStack(c widget.Canvas, panels ...panel) {
 			}
 		}
 		for _, i := range order {
-			if heights[i] > 0 {
+			if heights[i] > 0 && (!panels[i].whole || panels[i].want <= heights[i]+room) {
 				give(i, min(panels[i].want, heights[i]+room))
 			}
 		}

@@ -162,7 +162,8 @@ func (w *WhatIf) View(c widget.Canvas, _ Env) {
 	body := c.Below(2)
 	results := w.resultLines(c.Theme, body.W)
 	panels := []panel{
-		{least: boxEdges + 3, want: boxEdges + len(w.rows), grows: true, draw: func(c widget.Canvas) { w.instances(c, ring) }},
+		{least: boxEdges + 3, want: boxEdges + len(w.rows), grows: true,
+			draw: func(c widget.Canvas) { w.instances(c, ring) }},
 		{least: boxEdges + len(results), want: boxEdges + len(results), rank: 2,
 			draw: func(c widget.Canvas) { drawLines(c.Box("Result", "").Inset(1), w.resultLines(c.Theme, c.W)) }},
 	}

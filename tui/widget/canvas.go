@@ -282,8 +282,12 @@ func (c Canvas) Dim(st Style) {
 	for y := range c.H {
 		for x := range c.W {
 			cl := c.at(x, y)
-			if cl.text == "▀" && cl.style.BG != 0 { // two pixels
+			switch t := c.theme(); {
+			case cl.style.BG == 0, cl.style.BG == t.Select.BG:
+			case cl.text == "▀", cl.text == " ", cl.text == "": // two pixels, or a part of a band
 				cl.text, cl.style.BG = "█", 0
+			default: // a label on a picture
+				cl.style.BG, cl.style.Attr = 0, Reverse
 			}
 			cl.style.FG, cl.style.Attr = st.FG, cl.style.Attr&Reverse|st.Attr
 		}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/spf13/pflag"
@@ -295,8 +296,24 @@ func (c *connection) views(ctx context.Context) ([]*model.Snapshot, map[string]e
 	return views, nil, err
 }
 
+// reportUnreachable names the nodes that could not be read. A terminal gets one line for each cause, such as
+// "connection refused". A log file and -o wide get the whole error of each node.
 func (c *connection) reportUnreachable(some *client.UnreachableError) {
+	brief := c.out.width(c.env.StderrTerminal) > 0
+	var causes []string
+	nodes := map[string][]string{}
 	for _, n := range some.Names() {
-		c.out.message("no view from %s: %v", n, some.Nodes[n])
+		errno, known := errors.AsType[syscall.Errno](some.Nodes[n])
+		if !brief || !known {
+			c.out.message("no view from %s: %v", n, some.Nodes[n])
+			continue
+		}
+		if nodes[errno.Error()] == nil {
+			causes = append(causes, errno.Error())
+		}
+		nodes[errno.Error()] = append(nodes[errno.Error()], n)
+	}
+	for _, cause := range causes {
+		c.out.message("no view from %s: %s", model.JoinSome(nodes[cause]), cause)
 	}
 }

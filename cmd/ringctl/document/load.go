@@ -26,6 +26,7 @@ func AddLoad(d *render.Document, r *load.Report) {
 	t := d.Table
 	t.Columns = append(t.Columns, render.Column{Title: "LOAD", Right: true}, render.Column{Title: "RELATIVE", Right: true},
 		render.Column{Title: "LIMIT", Right: true}, render.Column{Title: "NEAREST"})
+	t.DropInOrder("NEAREST")
 	add := func(row int, key, id string) *load.Member {
 		m, cells := r.Member(key, id), make([]render.Cell, 4)
 		if m != nil {

@@ -12,6 +12,7 @@ import (
 func Placements(s *model.Snapshot, places []model.Placement) *render.Document {
 	t := &render.Table{Columns: []render.Column{{Title: "RING"}, {Title: "KEY", Right: true}, {Title: "PARTITION", Right: true}, {Title: "REPLICA"}, {Title: "ZONE"}, {Title: "STATE"},
 		{Title: "HEALTH"}, {Title: "ADDRESS", Wide: true}, {Title: "WRITE"}, {Title: "READ"}}}
+	t.DropInOrder("KEY", "STATE", "ZONE")
 	d := &render.Document{Kind: "PlacementList", Data: places, View: ViewOf(s), Table: t}
 	for _, p := range places {
 		part := ""

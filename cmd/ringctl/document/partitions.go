@@ -115,6 +115,7 @@ type Owner struct {
 func Owners(s *model.Snapshot, rings []*model.PartitionRing) *render.Document {
 	t := &render.Table{Columns: []render.Column{{Title: "RING", Wide: len(rings) == 1}, {Title: "OWNER"}, {Title: "PARTITION", Right: true}, {Title: "ZONE"}, {Title: "STATE"},
 		{Title: "HEALTH"}, {Title: "SINCE"}, {Title: "ADDRESS", Wide: true}, {Title: "NOTE"}}}
+	t.DropInOrder("SINCE", "STATE", "ZONE")
 	d := &render.Document{Kind: "PartitionOwnerList", View: ViewOf(s), Table: t}
 	items := []Owner{}
 	add := func(r *model.PartitionRing, o model.Owner, note string) {

@@ -73,6 +73,9 @@ func Views(r ViewReport) *render.Document {
 	t := &render.Table{Columns: []render.Column{{Title: "MEMBER"}, {Title: "KNOWS", Right: true}}}
 	for _, g := range r.Agreements {
 		t.Columns = append(t.Columns, render.Column{Title: strings.ToUpper(g.Name)})
+		if g.Agreed() {
+			t.DropInOrder(strings.ToUpper(g.Name))
+		}
 	}
 	t.Columns = append(t.Columns, render.Column{Title: "ADDRESS", Wide: true}, render.Column{Title: "BYTES", Wide: true, Right: true})
 	d := &render.Document{Kind: "ViewReport", Data: r, Table: t}

@@ -21,6 +21,7 @@ func StopSummary(s *model.StopResult) string {
 // StopAnswer lists why instances can stop together, or why not: kind StopAnswer.
 func StopAnswer(s *model.StopResult) *render.Document {
 	t := &render.Table{Columns: []render.Column{{Title: "SAFE"}, {Title: "RING"}, {Title: "VIEW"}, {Title: "REASON"}}}
+	t.DropInOrder("VIEW")
 	if s.OK {
 		reason := "every quorum remains without " + strings.Join(s.Asked, ", ")
 		if len(s.Assumptions) > 0 {

@@ -169,14 +169,27 @@ func (f *fitted) text(l Layout) string {
 	}
 	for _, row := range f.rows {
 		f.writeRow(&out, row, l.Color)
-		for _, c := range f.under {
-			if cell := f.cell(row, c); cell.Text != "-" {
-				label := strings.TrimPrefix(strings.ToLower(f.Columns[c].Title)+": ", ": ")
-				out.WriteString(Wrap(underIndent+label+Paint(l.Color, cell.Tone, cell.Text), f.limit) + "\n")
-			}
-		}
+		f.writeUnder(&out, row, l.Color)
 	}
 	return out.String()
+}
+
+// writeUnder writes the cells that stand under a row, each after its title. Short ones share a line.
+func (f *fitted) writeUnder(out *strings.Builder, row []Cell, color bool) {
+	var parts []string
+	for _, c := range f.under {
+		if cell := f.cell(row, c); cell.Text != "-" {
+			label := strings.TrimPrefix(strings.ToLower(f.Columns[c].Title)+": ", ": ")
+			parts = append(parts, label+Paint(color, cell.Tone, cell.Text)+strings.Repeat(" ", wideGap))
+		}
+	}
+	if len(parts) == 0 {
+		return
+	}
+	width := f.limit - len(underIndent)
+	for _, line := range fill(parts, width, width) {
+		out.WriteString(Wrap(underIndent+line, f.limit) + "\n")
+	}
 }
 
 func (f *fitted) writeRow(out *strings.Builder, row []Cell, color bool) {
