@@ -14,11 +14,12 @@ import (
 type generator struct {
 	*rand.Rand
 	history
-	nodes   []*node
-	initial int
-	exports []string
-	backups int
-	waited  time.Duration
+	nodes    []*node
+	initial  int
+	exports  []string
+	repeated string // the export that was repeated last, whose spans are in several blocks
+	backups  int
+	waited   time.Duration
 }
 
 // themes lists what can happen. A move that stands twice is twice as likely.
@@ -47,6 +48,7 @@ func generate(seed uint64) history {
 		moves = slices.Concat(moves[:2], storageTheme, storageTheme)
 	}
 	g.sendSpans()
+	g.repeated = g.exports[0]
 	for range 4 + g.IntN(8) {
 		if g.chance(2) {
 			g.sendSpans()
@@ -145,7 +147,11 @@ func (g *generator) age() string {
 func (g *generator) sendSpans() { g.export(g.age() + choose(g, "", "", "", " await=no")) }
 
 func (g *generator) repeatSpans() {
-	g.export(g.age() + " repeat=" + choose(g, g.exports...) + choose(g, "", " part=yes"))
+	if g.backups == 0 && g.chance(2) {
+		g.backUp()
+	}
+	g.repeated = choose(g, g.exports...)
+	g.export(g.age() + " repeat=" + g.repeated + choose(g, "", " part=yes"))
 	choose(g, g.rest, g.awaitSettling)()
 }
 
@@ -257,7 +263,7 @@ func (g *generator) loseBlock() {
 	if g.backups == 0 {
 		g.backUp()
 	}
-	g.add("lose-block %s", choose(g, g.exports...))
+	g.add("lose-block %s", choose(g, choose(g, g.exports...), g.repeated))
 	choose(g, g.pause, g.backUp)()
 	g.add("merge %s", choose(g, "oldest", "latest"))
 }

@@ -84,6 +84,9 @@ func TestRandomHistories(t *testing.T) {
 		result := play(t, h, o)
 		fmt.Printf(": %s in %s\n", result.lasted.Round(time.Minute), time.Since(started).Round(100*time.Millisecond))
 		for name, count := range result.counts {
+			if counts[name] == 0 {
+				t.Logf("the history number %d of this run is the first with: %s", n, name)
+			}
 			counts[name] += count
 		}
 		lasted += result.lasted
