@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -17,8 +18,10 @@ import (
 
 // SpanKey returns a number for the IDs and the kind of a span, the same on every replica. Different spans may share
 // it; see [Store.Keys].
-func SpanKey(id trace.ID, span, kind int64) uint64 {
-	return mix(traceKey(id) ^ mix(uint64(span)+uint64(kind)*0x9E3779B97F4A7C15))
+func SpanKey(id trace.ID, span, kind int64) uint64 { return spanKey(traceKey(id), span, kind) }
+
+func spanKey(ofTrace uint64, span, kind int64) uint64 {
+	return mix(ofTrace ^ mix(uint64(span)+uint64(kind)*0x9E3779B97F4A7C15))
 }
 
 // contentKey returns a number that identifies a span, from its [SpanKey].
@@ -79,7 +82,7 @@ func (h *head) appendArrivals(dst []Arrival, first int) []Arrival {
 			last, key = no, traceKey(h.ids[no])
 			dst = append(dst, Arrival{Trace: h.ids[no], At: h.newest})
 		}
-		a, span := &dst[len(dst)-1], mix(key^mix(uint64(h.span[row])+uint64(h.kind[row])*0x9E3779B97F4A7C15))
+		a, span := &dst[len(dst)-1], spanKey(key, h.span[row], int64(h.kind[row]))
 		a.Keys += span
 		a.ContentKeys += contentKey(span, h.content[row])
 	}
@@ -185,80 +188,6 @@ func (s *Store) ComparedBlocks(tenantID string, before, until time.Time) (ids []
 	return ids
 }
 
-// contents returns the content of each row.
-func (a arrived) contents(ctx context.Context) ([]trace.Content, error) {
-	if head, ok := a.Segment.(*segment); ok {
-		return head.cols.Content, nil
-	}
-	rows := make([]uint32, a.Info().Rows)
-	for i := range rows {
-		rows[i] = uint32(i)
-	}
-	return columnar.Contents(ctx, a.Segment, rows)
-}
-
-// each is eachSpan with the keys of k.
-func (k Keys) each(ctx context.Context, a arrived, wanted func(trace.ID) bool, visit func(row uint32, key uint64) bool) error {
-	if !k.byContent {
-		return eachSpan(ctx, a, wanted, visit)
-	}
-	contents, err := a.contents(ctx)
-	if err != nil {
-		return fmt.Errorf("compare replicas: %w", err)
-	}
-	return eachSpan(ctx, a, wanted, func(row uint32, key uint64) bool { return visit(row, contentKey(key, contents[row])) })
-}
-
-// eachSpan visits the spans of the traces that wanted accepts, until visit returns false.
-func eachSpan(ctx context.Context, a arrived, wanted func(trace.ID) bool, visit func(row uint32, key uint64) bool) error {
-	if head, ok := a.Segment.(*segment); ok {
-		head.eachSpan(a.first, wanted, visit)
-		return ctx.Err()
-	}
-	traces, err := a.Traces(ctx)
-	if err != nil {
-		return fmt.Errorf("compare replicas: %w", err)
-	}
-	var span, kind columnar.Vector
-	for key, v := range map[string]*columnar.Vector{columnar.KeySpanID: &span, columnar.KeyKind: &kind} {
-		for _, c := range a.Columns(nil, columnar.ScopeIntrinsic, key) {
-			if err := c.Read(ctx, nil, v); err != nil {
-				return fmt.Errorf("compare replicas: %w", err)
-			}
-		}
-	}
-	for i, id := range traces.IDs {
-		if wanted != nil && !wanted(id) {
-			continue
-		}
-		for at := traces.Offsets[i]; at < traces.Offsets[i+1]; at++ {
-			row := at
-			if traces.Perm != nil {
-				row = traces.Perm[at]
-			}
-			if !visit(row, SpanKey(id, span.Int(row), kind.Int(row))) {
-				return nil
-			}
-		}
-	}
-	return ctx.Err()
-}
-
-// eachSpan visits the rows from first on in the order of their arrival, as the function of this name does.
-func (s *segment) eachSpan(first int, wanted func(trace.ID) bool, visit func(row uint32, key uint64) bool) {
-	span, kind := s.cols.Fixed[block.ColSpanID].Ints, s.cols.Fixed[block.ColKind].Codes
-	accepted, id := false, trace.ID{}
-	for row := first; row < s.cols.Rows; row++ {
-		if no := s.cols.Trace[row]; row == first || no != s.cols.Trace[row-1] {
-			id = s.cols.IDs[no]
-			accepted = wanted == nil || wanted(id)
-		}
-		if accepted && !visit(uint32(row), SpanKey(id, span[row], int64(kind[row]))) {
-			return
-		}
-	}
-}
-
 // SpanKeys returns the keys of the spans that arrived since a time, and perhaps of some before, of the traces that wanted
 // accepts. Spans that every querier reads from the bucket are left out. Of several parts it returns one, numbered from 0.
 func (k Keys) SpanKeys(ctx context.Context, tenantID string, since time.Time, wanted func(trace.ID) bool, part, parts uint64) ([]uint64, error) {
@@ -291,34 +220,74 @@ func (s *Store) SpansSince(tenantID string, since time.Time) int {
 
 // RemoveHeld removes the keys of the spans that the store holds, of those that arrived since a time.
 func (k Keys) RemoveHeld(ctx context.Context, tenantID string, since time.Time, keys map[uint64]struct{}) error {
-	for _, seg := range k.store.segmentsSince(tenantID, since) {
+	return k.removeHeld(ctx, k.store.segmentsSince(tenantID, since), keys)
+}
+
+func (k Keys) removeHeld(ctx context.Context, segments []arrived, keys map[uint64]struct{}) error {
+	filter := newKeyFilter(keys)
+	for _, seg := range segments {
 		if len(keys) == 0 {
 			return nil
 		}
-		err := k.each(ctx, seg, nil, func(_ uint32, key uint64) bool {
-			delete(keys, key)
-			return len(keys) > 0
-		})
-		if err != nil {
+		if err := k.take(ctx, seg, keys, filter, func(uint32) bool { return true }); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
+// StartTimes returns a range with the starts of the spans that [Keys.SpanKeys] lists for a time, in Unix ns. The range
+// is reversed if there are none.
+func (s *Store) StartTimes(tenantID string, since time.Time) (first, last int64) {
+	first, last = math.MaxInt64, math.MinInt64
+	for _, a := range s.segmentsSince(tenantID, since) {
+		head, ok := a.Segment.(*segment)
+		switch {
+		case !ok:
+			first, last = min(first, a.Info().Start), max(last, a.Info().End)
+		case a.rows() > 0:
+			starts := head.cols.Start[a.first:]
+			first, last = min(first, slices.Min(starts)), max(last, slices.Max(starts))
+		}
+	}
+	return first, last
+}
+
+// RemoveHeldWithin removes the keys of the spans that the store holds, whenever they arrived, if these spans start
+// between two times in Unix ns. A copy has the timestamps of its original, so the other blocks need not be read.
+func (k Keys) RemoveHeldWithin(ctx context.Context, tenantID string, first, last int64, keys map[uint64]struct{}) error {
+	overlaps := func(start, end int64) bool { return start <= last && first <= end }
+	var segments []arrived
+	for _, a := range k.store.arrivedSince(tenantID, time.Unix(0, 0)) {
+		if a.block == nil && overlaps(a.Info().Start, a.Info().End) {
+			segments = append(segments, a)
+		}
+	}
+	var blocks []*localBlock // listed after the heads, so that a cut that becomes a block meanwhile is not missed
+	k.store.eachBlock(tenantID, func(b *localBlock) {
+		if b.hidden.IsZero() && overlaps(b.meta.Start.UnixNano(), b.meta.End.UnixNano()) {
+			blocks = append(blocks, b)
+		}
+	})
+	for _, b := range slices.Backward(blocks) {
+		for _, seg := range k.store.openBlock(b).Segments() {
+			segments = append(segments, arrived{Segment: seg})
+		}
+	}
+	return k.removeHeld(ctx, segments, keys)
+}
+
 // SpansWithKeys returns the spans with these keys that arrived since a time, as OTLP bytes. It stops after about limit bytes.
 func (k Keys) SpansWithKeys(ctx context.Context, tenantID string, since time.Time, keys map[uint64]struct{}, limit int) ([]byte, error) {
 	var out trace.Builder
+	filter := newKeyFilter(keys)
 	for _, seg := range k.store.segmentsSince(tenantID, since) {
 		var rows []uint32
 		size, spanBytes := 0, int(seg.Info().Bytes)/max(1, seg.Info().Rows)
-		err := k.each(ctx, seg, nil, func(row uint32, key uint64) bool {
-			if _, ok := keys[key]; ok {
-				delete(keys, key)
-				rows = append(rows, row)
-				size += spanBytes
-			}
-			return len(keys) > 0 && size < limit
+		err := k.take(ctx, seg, keys, filter, func(row uint32) bool {
+			rows = append(rows, row)
+			size += spanBytes
+			return size < limit
 		})
 		if err != nil {
 			return nil, err

@@ -20,6 +20,7 @@ type storeMetrics struct {
 	failed     *prometheus.CounterVec
 	replayLost prometheus.Counter
 	lostBytes  prometheus.Counter
+	compared   prometheus.Counter
 }
 
 func newMetrics(s *Store, reg prometheus.Registerer) (*storeMetrics, error) {
@@ -34,13 +35,14 @@ func newMetrics(s *Store, reg prometheus.Registerer) (*storeMetrics, error) {
 		uploaded:   counter("blocks_shipped_total", "Blocks sent to the bucket."),
 		replayLost: counter("replay_damage_total", "Damaged parts of the WAL that were skipped during a replay."),
 		lostBytes:  counter("lost_bytes_total", "Stored bytes of acknowledged spans that were damaged at the start."),
+		compared:   counter("compared_spans_total", "Spans whose keys were read to compare them with other replicas."),
 		failed: metric.NewCounterVec(prometheus.CounterOpts{Namespace: "tempod", Subsystem: "recent", Name: "failures_total",
 			Help: "Failed attempts to cut, write or upload a block, or to clean up. They are retried."}, []string{"step"}),
 	}
 	held := prometheus.NewGaugeFunc(prometheus.GaugeOpts{Namespace: "tempod", Subsystem: "recent", Name: "unsealed_bytes",
 		Help: "OTLP bytes of spans that are not yet in a block."}, func() float64 { return float64(s.bytes.Load()) })
 	m.list = []prometheus.Collector{m.spans, m.rejected, m.refused, m.sealed, m.uploaded, m.replayLost, m.failed, held, newColumnLimitCollector(s)}
-	m.list = append(m.list, m.lostBytes, newUsageCollector(s))
+	m.list = append(m.list, m.lostBytes, m.compared, newUsageCollector(s))
 	if reg == nil {
 		return m, nil
 	}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"math"
+	"math/rand/v2"
 	"slices"
 	"sync"
 
@@ -19,9 +20,10 @@ type segment struct {
 	info     columnar.Info
 	overflow *block.OverflowIndex
 
-	index  *traceIndex
-	once   sync.Once
-	traces *columnar.Traces
+	lineage uint64
+	index   *traceIndex
+	once    sync.Once
+	traces  *columnar.Traces
 
 	table [2]*columnar.Table
 	// byKey returns the attribute columns of each key. compare() asks for every key, and there may be thousands.
@@ -30,7 +32,7 @@ type segment struct {
 
 // newSegment returns the segment of a snapshot.
 func newSegment(cols *block.Columns, bytes int64, k *headSummary) *segment {
-	s := &segment{cols: cols, overflow: k.overflow, index: k.index}
+	s := &segment{cols: cols, overflow: k.overflow, index: k.index, lineage: k.lineage}
 	s.byKey = sync.OnceValue(func() map[string][]*block.AttrColumn {
 		byKey := make(map[string][]*block.AttrColumn, len(cols.Attrs))
 		for i := range cols.Attrs {
@@ -55,13 +57,14 @@ type headSummary struct {
 	set        block.FieldSet
 	overflow   *block.OverflowIndex
 	index      *traceIndex
+	lineage    uint64 // a random number for the head, until it is reset
 }
 
 // summarize brings the summary up to date with a snapshot and returns a copy.
 func (h *head) summarize(cols *block.Columns) *headSummary {
 	k := &h.summary
 	if k.index == nil {
-		k.index = new(traceIndex)
+		k.index, k.lineage = new(traceIndex), rand.Uint64()
 	}
 	duration := cols.Fixed[block.ColDuration].Ints
 	for ; k.rows < cols.Rows; k.rows++ {
@@ -94,6 +97,9 @@ func compareIDs(a, b trace.ID) int { return bytes.Compare(a[:], b[:]) }
 
 // Info implements columnar.Segment.
 func (s *segment) Info() *columnar.Info { return &s.info }
+
+// Lineage returns a number that all snapshots of a head share. They have the same span in each row that both have.
+func (s *segment) Lineage() uint64 { return s.lineage }
 
 // Columns implements columnar.Segment.
 func (s *segment) Columns(dst []columnar.Column, scope columnar.Scope, key string) []columnar.Column {

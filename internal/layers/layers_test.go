@@ -312,7 +312,7 @@ const (
 
 	recentImports = "engine/internal/domain/groupset engine/metric engine/trace engine/tenant engine/columnar" +
 		" engine/wal engine/block engine/block/parquet engine/bucket engine/bucket/local engine/durable internal/clock" +
-		diskSpace
+		" engine/internal/domain/recall" + diskSpace // keeps the keys of spans with their row group
 	workerImports = domain + transport + storage + diskSpace + " engine/internal/storage/rangecache" +
 		" engine/internal/domain/readplan engine/internal/storage/tracemarks engine/panics internal/clock" +
 		" engine/internal/storage/elsewhere"

@@ -1,0 +1,177 @@
+package recent
+
+import (
+	"context"
+	"fmt"
+	"math/bits"
+	"strconv"
+
+	"github.com/ringctl/ringctl/engine/block"
+	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/domain/recall"
+	"github.com/ringctl/ringctl/engine/trace"
+)
+
+// A large copy looks for keys in the same blocks again and again, on the replica that sends the spans and on all that
+// compare them afterwards. So a row group keeps its keys in the cache, and a search tests a bit before it asks a map.
+
+// rowKeys holds the key of each row.
+const rowKeys recall.Kind[[]uint64] = "replica keys"
+
+// each visits the spans of the traces that wanted accepts, until visit returns false. A nil wanted accepts all.
+func (k Keys) each(
+	ctx context.Context, a arrived, wanted func(trace.ID) bool, visit func(row uint32, key uint64) bool,
+) (err error) {
+	if head, ok := a.Segment.(*segment); ok {
+		k.eachInHead(head, a.first, wanted, visit)
+	} else if err := k.eachInBlock(ctx, a.Segment, wanted, visit); err != nil {
+		return fmt.Errorf("compare replicas: %w", err)
+	}
+	return ctx.Err()
+}
+
+// eachInHead visits the rows from first on, in the order of their arrival.
+func (k Keys) eachInHead(s *segment, first int, wanted func(trace.ID) bool, visit func(row uint32, key uint64) bool) {
+	span, kind := s.cols.Fixed[block.ColSpanID].Ints, s.cols.Fixed[block.ColKind].Codes
+	accepted, ofTrace, read := false, uint64(0), 0
+	defer func() { k.store.m.compared.Add(float64(read)) }()
+	for row := first; row < s.cols.Rows; row++ {
+		if no := s.cols.Trace[row]; row == first || no != s.cols.Trace[row-1] {
+			accepted, ofTrace = wanted == nil || wanted(s.cols.IDs[no]), traceKey(s.cols.IDs[no])
+		}
+		if !accepted {
+			continue
+		}
+		read++
+		key := spanKey(ofTrace, span[row], int64(kind[row]))
+		if k.byContent {
+			key = contentKey(key, s.cols.Content[row])
+		}
+		if !visit(uint32(row), key) {
+			return
+		}
+	}
+}
+
+// eachInBlock reads only the trace IDs of a segment if it wants none of its traces.
+func (k Keys) eachInBlock(
+	ctx context.Context, seg columnar.Segment, wanted func(trace.ID) bool, visit func(row uint32, key uint64) bool,
+) error {
+	if wanted == nil {
+		keys, err := k.ofRows(ctx, seg)
+		for row, key := range keys {
+			if !visit(uint32(row), key) {
+				break
+			}
+		}
+		return err
+	}
+	traces, err := seg.Traces(ctx)
+	if err != nil {
+		return err
+	}
+	var keys []uint64
+	for i, id := range traces.IDs {
+		if !wanted(id) {
+			continue
+		}
+		if keys == nil {
+			if keys, err = k.ofRows(ctx, seg); err != nil {
+				return err
+			}
+		}
+		for at := traces.Offsets[i]; at < traces.Offsets[i+1]; at++ {
+			if row := rowAt(traces, at); !visit(row, keys[row]) {
+				return nil
+			}
+		}
+	}
+	return nil
+}
+
+func rowAt(traces *columnar.Traces, at uint32) uint32 {
+	if traces.Perm != nil {
+		return traces.Perm[at]
+	}
+	return at
+}
+
+// ofRows returns the key of each row of a block's segment. The caller does not change them.
+func (k Keys) ofRows(ctx context.Context, seg columnar.Segment) ([]uint64, error) {
+	k.store.m.compared.Add(float64(seg.Info().Rows))
+	slot := rowKeys.In(seg, strconv.FormatBool(k.byContent))
+	if keys, ok := slot.Get(); ok {
+		return keys, nil
+	}
+	traces, err := seg.Traces(ctx)
+	if err != nil {
+		return nil, err
+	}
+	var span, kind columnar.Vector
+	for key, v := range map[string]*columnar.Vector{columnar.KeySpanID: &span, columnar.KeyKind: &kind} {
+		for _, c := range seg.Columns(nil, columnar.ScopeIntrinsic, key) {
+			if err := c.Read(ctx, nil, v); err != nil {
+				return nil, err
+			}
+		}
+	}
+	keys := make([]uint64, seg.Info().Rows)
+	for i, id := range traces.IDs {
+		ofTrace := traceKey(id)
+		for at := traces.Offsets[i]; at < traces.Offsets[i+1]; at++ {
+			row := rowAt(traces, at)
+			keys[row] = spanKey(ofTrace, span.Int(row), kind.Int(row))
+		}
+	}
+	if k.byContent {
+		contents, err := arrived{Segment: seg}.contents(ctx)
+		if err != nil {
+			return nil, err
+		}
+		for row, c := range contents {
+			keys[row] = contentKey(keys[row], c)
+		}
+	}
+	slot.Put(ctx, keys, 8*len(keys))
+	return keys, nil
+}
+
+// contents returns the content of each row.
+func (a arrived) contents(ctx context.Context) ([]trace.Content, error) {
+	rows := make([]uint32, a.Info().Rows)
+	for i := range rows {
+		rows[i] = uint32(i)
+	}
+	return columnar.Contents(ctx, a.Segment, rows)
+}
+
+// keyFilter has a bit set for each key of a set. Keys are hashes, so their upper bits select it.
+type keyFilter struct {
+	bits  columnar.Bitmap
+	shift int
+}
+
+func newKeyFilter(keys map[uint64]struct{}) keyFilter {
+	size := min(bits.Len(uint(len(keys)))+5, 26)
+	f := keyFilter{columnar.NewBitmap(1 << size), 64 - size}
+	for key := range keys {
+		f.bits.Set(uint32(key >> f.shift))
+	}
+	return f
+}
+
+// take removes the keys of a segment's spans from a set, and calls found with their rows until it returns false.
+func (k Keys) take(
+	ctx context.Context, a arrived, keys map[uint64]struct{}, filter keyFilter, found func(row uint32) bool,
+) error {
+	return k.each(ctx, a, nil, func(row uint32, key uint64) bool {
+		if !filter.bits.Has(uint32(key >> filter.shift)) {
+			return true
+		}
+		if _, ok := keys[key]; !ok {
+			return true
+		}
+		delete(keys, key)
+		return found(row) && len(keys) > 0
+	})
+}
