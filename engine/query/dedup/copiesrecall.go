@@ -4,8 +4,10 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync"
 
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/domain/recall"
 )
 
 // A long range has more trace ids than a cache holds, and with replicas or late spans nearly as many shared traces.
@@ -27,9 +29,13 @@ func (c *divider) compareOrRecall(
 	if !d.unnumbered {
 		return compare()
 	}
-	slot := groupSlot(ctx, maskedRows, group, func() string {
+	inputs := sync.OnceValue(func() string {
 		return fmt.Sprint(c.JoinTraces, c.NoRootTest) + selectionKey(sharedParts(group))
 	})
+	slot := groupSlot(ctx, maskedRows, group, inputs)
+	if slot.Exists() && !slot.Has() {
+		defer shareAttempt(ctx, groupSlot(ctx, attempts, group, inputs))()
+	}
 	if copies, ok := slot.Get(); ok {
 		for i, p := range group {
 			p.drop(copies[i])
@@ -52,6 +58,39 @@ func (c *divider) compareOrRecall(
 		slot.Put(ctx, copies, size)
 	}
 	return nil
+}
+
+// attempts holds a channel that is closed when the comparison of a group ends.
+const attempts recall.Kind[chan struct{}] = "attempt"
+
+// shareDivision is shareAttempt for all steps of a division by tokens. A replica that stands in for another one has no
+// result for these tokens yet, and gets all queries of a dashboard at once.
+func (c *divider) shareDivision(ctx context.Context, segments []*segment) (end func()) {
+	if c.tokens == nil || !c.onlyDropsCopies(segments) {
+		return func() {}
+	}
+	finished := slices.DeleteFunc(slices.Clone(segments), func(p *segment) bool { return !isFinished(p) })
+	return shareAttempt(ctx, groupSlot(ctx, attempts, finished, c.tokens.key))
+}
+
+// shareAttempt waits if another query is comparing the same group. Otherwise it lets later queries wait until the caller
+// calls end. After a new block, all panels of a dashboard would else do the same work at once, and so would each query
+// that arrives before they finish.
+func shareAttempt(ctx context.Context, slot recall.Slot[chan struct{}]) (end func()) {
+	if other, ok := slot.Get(); ok {
+		select {
+		case <-other: // it has failed, or its result is gone
+		default:
+			select {
+			case <-other:
+			case <-ctx.Done():
+			}
+			return func() {}
+		}
+	}
+	own := make(chan struct{})
+	slot.Put(ctx, own, 0)
+	return func() { close(own) }
 }
 
 // maskedRows returns the rows that are not live, or nil.

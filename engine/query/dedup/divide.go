@@ -73,6 +73,7 @@ func (c *divider) divide(
 		ranges = nil // looking the traces up masks all others
 	}
 	d := &division{segments: c.listSegments(ctx, sources, ranges)}
+	defer c.shareDivision(ctx, d.segments)()
 	for _, step := range []struct {
 		name string
 		run  func() error

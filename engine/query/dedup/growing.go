@@ -17,7 +17,7 @@ func (c *divider) dropCopies(ctx context.Context, d *division) error {
 	segments := d.segments
 	var finished, growing []*segment
 	for _, p := range segments {
-		if _, ok := p.seg.(columnar.Recaller); ok {
+		if isFinished(p) {
 			finished = append(finished, p)
 		} else {
 			growing = append(growing, p)
@@ -32,7 +32,23 @@ func (c *divider) dropCopies(ctx context.Context, d *division) error {
 	if err := c.dropCopiesIn(ctx, d, finished, finished); err != nil {
 		return err
 	}
-	return c.dropCopiesIn(ctx, d, near, growing)
+	if !c.canRecallEarly(d, near, growing) {
+		return c.dropCopiesIn(ctx, d, near, growing)
+	}
+	if err := c.dropCopiesIn(ctx, d, growing, growing); err != nil {
+		return err
+	}
+	for _, g := range growing {
+		if err := c.dropEarlyCopies(ctx, d, g); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func isFinished(p *segment) bool {
+	_, ok := p.seg.(columnar.Recaller)
+	return ok
 }
 
 // dropCopiesIn masks the copies within a group, of the traces that some of its segments have.
