@@ -82,6 +82,7 @@ type conn struct {
 	*grpc.ClientConn
 	used   time.Time
 	silent atomic.Bool // see patience
+	probes probes
 }
 
 // NewClient creates a client, which uses TLS if conf is not nil, see [Credentials].

@@ -31,6 +31,7 @@ func encodeResponse(r *query.Response, mem *budget.Budget) (*peerpb.QueryRespons
 	out.IncompleteCode, out.Gaps = uint32(r.IncompleteCode), encodeGaps(r.Missing, r.Lacks)
 	out.Split, out.Holds, out.OwnBlocks = encodeSplitReport(r.Split), r.Holds, r.OwnBlocks
 	out.FewestCopies, out.SoleHolders = uint32(r.FewestCopies), r.SoleHolders
+	out.Declined = encodeTokens(r.Declined)
 	for _, t := range r.Late {
 		out.Late = append(out.Late, encodeTimes(t))
 	}
@@ -73,6 +74,10 @@ func decodeResponse(ctx context.Context, q *query.Request, r *peerpb.QueryRespon
 		out.Late = append(out.Late, decodeTimes(t))
 	}
 	out.Split, err = decodeSplitReport(r.GetSplit())
+	if err != nil {
+		return nil, err
+	}
+	out.Declined, err = decodeTokens(r.GetDeclined())
 	if err != nil {
 		return nil, err
 	}

@@ -34,6 +34,9 @@ func (c *Client) callResponsive(ctx context.Context, addr string, call func(cont
 	if !cc.silent.Load() {
 		ctx, cancel := context.WithCancelCause(ctx)
 		watch := time.AfterFunc(probeAfter, func() { cc.watch(ctx, cancel) })
+		if notify := SuspicionOf(ctx); notify != nil {
+			defer c.watchClosely(ctx, cc, notify)()
+		}
 		err = call(ctx, cc.ClientConn)
 		watch.Stop()
 		cancel(nil)
@@ -52,8 +55,14 @@ func (c *conn) watch(ctx context.Context, cancel context.CancelCauseFunc) {
 			return
 		}
 	}
+	c.awaitResponse(ctx, func() { cancel(errSilent) })
+}
+
+// awaitResponse marks the node as silent, calls marked, and returns when the node responds or the connection is closed.
+// It returns at once if another caller waits for that already.
+func (c *conn) awaitResponse(ctx context.Context, marked func()) {
 	known := c.silent.Swap(true)
-	cancel(errSilent)
+	marked()
 	if known {
 		return
 	}

@@ -75,6 +75,12 @@ func TestSilentNode(t *testing.T) {
 		t.Fatalf("a slow query: %v", err)
 	}
 	n.mu.Lock()
+	impatient, suspect := context.WithCancel(t.Context())
+	defer suspect()
+	_, err = c.Query(OnSuspicion(impatient, suspect), l.Addr().String(), RoleIngester, requests()["search"])
+	if impatient.Err() == nil {
+		t.Errorf("got %v from a node that does not respond, want a suspicion first", err)
+	}
 	for range 2 { // the second one knows it already
 		if err := ask(); status.Code(err) != codes.Unavailable {
 			t.Errorf("a node that does not respond: %v", err)

@@ -29,7 +29,7 @@ func requests() map[string]*query.Request {
 	id := trace.ID{1, 2, 3}
 	with := func(q query.Request) *query.Request {
 		q.Tenant, q.ExcludedBlocks, q.View, q.ViewTime = "team-a", []string{"b1", "b2"}, 1<<63, 1<<40
-		q.Waits, q.MaxTraceBytes = query.WaitsCovered, 5_000_000
+		q.Waits, q.MaxTraceBytes, q.MayDecline = query.WaitsCovered, 5_000_000, true
 		q.Inputs, q.OwnBlocks = map[string][]string{"b": {"c", "d"}}, []string{"e"}
 		return &q
 	}
@@ -59,6 +59,7 @@ func requests() map[string]*query.Request {
 // response returns a response to q with every field set.
 func response(q *query.Request) *query.Response {
 	r := &query.Response{Missing: []string{"block b7: gone"}, Incomplete: "not yet"}
+	r.Declined = []dedup.TokenRange{{First: 3, Last: 8}}
 	stats, partial := eval.Stats{Traces: 1, Spans: 2, Bytes: 3, Reads: 4, Segments: 5, Skipped: 6}, []string{"block b1: gone"}
 	labels := []eval.Attribute{{Key: "k", Value: trace.StringValue([]byte("v"))}}
 	switch {

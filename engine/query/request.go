@@ -46,6 +46,9 @@ type Request struct {
 	BoundaryBlocks []string
 	// Confirm makes a replica run the request only if it has every span that was acknowledged before.
 	Confirm bool
+	// MayDecline says that the querier can ask other owners, so the replica need not copy many spans for Confirm. See
+	// [Response.Declined]. Without Confirm, it says that the querier will ask again if the replica knows another ring.
+	MayDecline bool
 	// View identifies what the querier knows of the ring of the replicas, 0 for unknown. The response is incomplete with the
 	// code [gap.OtherView] if a replica knows another ring.
 	View uint64
@@ -169,6 +172,9 @@ type Response struct {
 	Incomplete string
 	// IncompleteCode is the code of Incomplete; see [Response.Unconfirmed].
 	IncompleteCode gap.Code
+	// Declined has the tokens whose spans the replica would have to copy first, if that is why it is Incomplete. It can
+	// answer for its other tokens. It is only set for a request with MayDecline.
+	Declined []dedup.TokenRange
 	// Split answers [Request.Split]. It is nil if the replica runs a release that ignores it.
 	Split *SplitReport
 	// Holds says that the replica has recent spans of the tenant, whether they match or not.
