@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
+	"time"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -61,6 +62,10 @@ func endsRequest(err error) bool {
 	}
 	return false
 }
+
+// retryAfter is the time after which a client should repeat a query that was refused because of other queries. The
+// queue of a querier holds about this much work.
+const retryAfter = 2 * time.Second
 
 // statusClientClosed is nginx's status for a client that left before the response.
 const statusClientClosed = 499

@@ -78,6 +78,9 @@ func (f *Frontend) writeError(w http.ResponseWriter, err error) {
 	if code >= http.StatusInternalServerError {
 		f.log.Error("query failed", "err", err)
 	}
+	if code == http.StatusTooManyRequests {
+		w.Header().Set("Retry-After", strconv.Itoa(int(retryAfter/time.Second)))
+	}
 	http.Error(w, message(err), code)
 }
 

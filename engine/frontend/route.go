@@ -3,6 +3,7 @@ package frontend
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"sync"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/ringctl/ringctl/engine/internal/domain/rendezvous"
+	"github.com/ringctl/ringctl/engine/peer"
 	"github.com/ringctl/ringctl/engine/query"
 )
 
@@ -96,18 +98,40 @@ func (p *jobPlan) querierOf(i int, queriers []string) string {
 	}
 }
 
-// runJob runs a job on the preferred or the least busy querier, and on another one when the first cannot be reached.
+// runJob runs a job on the preferred or the least busy querier, and on another one when the first cannot be reached. It
+// also leaves one querier that seems to hang, and returns to that querier only if no other can be reached.
 func (f *Frontend) runJob(ctx context.Context, queriers []string, preferred string, job *query.Job) (*query.Response, error) {
 	queriers = slices.Clone(queriers)
-	for {
+	for suspect, mayLeave := "", true; ; {
 		addr := f.load.acquire(queriers, preferred)
-		response, err := f.runner.RunJob(ctx, addr, job)
+		response, err := f.runOn(ctx, addr, job, mayLeave && len(queriers) > 1)
 		f.load.release(addr)
-		if status.Code(err) != codes.Unavailable || len(queriers) == 1 {
-			return response, err
-		}
 		queriers = slices.DeleteFunc(queriers, func(a string) bool { return a == addr })
+		switch {
+		case errors.Is(err, errSuspect):
+			suspect, mayLeave = addr, false
+		case status.Code(err) != codes.Unavailable, len(queriers) == 0 && suspect == "":
+			return response, err
+		case len(queriers) == 0:
+			queriers, suspect = []string{suspect}, ""
+		}
 	}
+}
+
+var errSuspect = errors.New("the querier has not responded to a probe")
+
+// runOn runs a job on one querier. With mayLeave, it returns errSuspect if the querier seems to hang.
+func (f *Frontend) runOn(ctx context.Context, addr string, job *query.Job, mayLeave bool) (*query.Response, error) {
+	if !mayLeave {
+		return f.runner.RunJob(ctx, addr, job)
+	}
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	response, err := f.runner.RunJob(peer.OnSuspicion(ctx, func() { cancel(errSuspect) }), addr, job)
+	if err != nil && errors.Is(context.Cause(ctx), errSuspect) {
+		return nil, errSuspect
+	}
+	return response, err
 }
 
 // querierLoad counts the jobs of this frontend on each querier.

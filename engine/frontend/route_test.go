@@ -1,10 +1,18 @@
 package frontend
 
 import (
+	"context"
 	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
 	"testing"
 	"time"
 
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/ringctl/ringctl/engine/peer"
 	"github.com/ringctl/ringctl/engine/query"
 	"github.com/ringctl/ringctl/engine/query/search"
 )
@@ -58,5 +66,44 @@ func TestCachedJobsSurviveAMovingRange(t *testing.T) {
 	}
 	if want := "[] true; [edge] true; [inner] false; "; got != want {
 		t.Errorf("jobs and whether they have a range: %q, want %q", got, want)
+	}
+}
+
+// probed is a set of queriers, of which some seem to hang and some cannot be reached. It lists the calls.
+type probed struct {
+	suspect, down string // one letter for each querier
+	calls         string
+}
+
+func (p *probed) RunJob(ctx context.Context, addr string, _ *query.Job) (*query.Response, error) {
+	p.calls += addr
+	if notify := peer.SuspicionOf(ctx); notify != nil && strings.Contains(p.suspect, addr) {
+		notify()
+	}
+	if strings.Contains(p.down, addr) {
+		return nil, status.Error(codes.Unavailable, "connection refused")
+	}
+	return &query.Response{}, ctx.Err()
+}
+
+func TestAJobLeavesOneQuerierThatSeemsToHang(t *testing.T) {
+	for want, p := range map[string]*probed{
+		"a":    {},
+		"ab":   {suspect: "abc"}, // in an overload, it must not go on to all of them
+		"abc":  {suspect: "a", down: "b"},
+		"abca": {suspect: "a", down: "bc"},
+	} {
+		f := &Frontend{runner: p}
+		if _, err := f.runJob(t.Context(), []string{"a", "b", "c"}, "a", &query.Job{}); err != nil || p.calls != want {
+			t.Errorf("%+v: got %v, want a result after the calls %s", p, err, want)
+		}
+	}
+}
+
+func TestARefusalHasATimeToRetry(t *testing.T) {
+	w := httptest.NewRecorder()
+	new(Frontend).writeError(w, status.Error(codes.Aborted, "too busy"))
+	if got := w.Header().Get("Retry-After"); w.Code != http.StatusTooManyRequests || got != "2" {
+		t.Errorf("got status %d with Retry-After %q, want 429 and 2", w.Code, got)
 	}
 }

@@ -4,14 +4,17 @@ import (
 	"cmp"
 	"context"
 	"hash/maphash"
+	"net/http"
 	"time"
 
+	"google.golang.org/genproto/googleapis/rpc/errdetails"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	_ "google.golang.org/grpc/encoding/gzip" // clients may compress
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/durationpb"
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/frontend/tempopb"
@@ -60,7 +63,13 @@ func (q streamingQuerier) stream(ctx context.Context, op string, handle func(*se
 	if httpStatus(err) >= 500 {
 		q.f.log.Error("query failed", "err", err)
 	}
-	return status.Error(code, message(err))
+	refusal := status.New(code, message(err))
+	if httpStatus(err) == http.StatusTooManyRequests {
+		if hinted, err := refusal.WithDetails(&errdetails.RetryInfo{RetryDelay: durationpb.New(retryAfter)}); err == nil {
+			refusal = hinted
+		}
+	}
+	return refusal.Err()
 }
 
 // secondsRange converts the time range of a request. A bound of 0 is open.

@@ -77,10 +77,18 @@ func (l *laggards) slow(now time.Time) Excluded {
 	return out
 }
 
-// plan plans a request without the excluded replicas, and without the slow ones if that leaves no gap.
+// plan plans a request without the excluded replicas. It also avoids those that have declined lately, and the slow ones
+// if that leaves no gap.
 func (q *Querier) plan(req *query.Request, excluded Excluded) Plan {
+	if req.CountOnce() {
+		excluded = q.declines.with(req.Tenant, excluded, time.Now())
+	}
 	if without := q.laggards.slow(time.Now()); len(without) > 0 && req.CountOnce() {
-		without.add(excluded)
+		for key, x := range excluded {
+			if x.declined == nil || !without[key].Failed {
+				without[key] = x
+			}
+		}
 		if p := q.planner.Plan(req, without); len(p.Missing) == 0 && len(p.IfHeld) == 0 {
 			return p
 		}
@@ -88,13 +96,14 @@ func (q *Querier) plan(req *query.Request, excluded Excluded) Plan {
 	return q.planner.Plan(req, excluded)
 }
 
-// waitsOnlyForSlow reports whether all pending replicas of a request to all replicas are known to be slow.
+// waitsOnlyForSlow reports whether all pending replicas of a request to all replicas are known to be slow, or
+// seem to hang.
 func (r *round) waitsOnlyForSlow(pending map[int]ReplicaKey) bool {
 	if r.q.CountOnce() || len(pending) == 0 {
 		return false
 	}
 	for _, key := range pending {
-		if !r.slow[key].Failed {
+		if !r.slow[key].Failed && !r.suspects[key] {
 			return false
 		}
 	}

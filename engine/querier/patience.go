@@ -2,9 +2,7 @@ package querier
 
 import (
 	"context"
-	"errors"
 	"maps"
-	"slices"
 	"time"
 
 	"google.golang.org/grpc/codes"
@@ -17,35 +15,56 @@ import (
 
 var (
 	errOverdue = status.Error(codes.Unavailable, "no result within querier.ask_timeout")
+	errSuspect = status.Error(codes.Unavailable, "it has not responded to a probe")
 	errTooLate = status.Error(codes.DeadlineExceeded, "no result within query_frontend.api_timeout")
 )
 
-// await receives the index of each pending replica from ended. It cancels the calls that are not worth waiting for.
-func (r *round) await(
-	ctx context.Context, pending map[int]ReplicaKey, ended <-chan int, cancel context.CancelCauseFunc,
-) {
+// calls are the calls of a round to its replicas, by index.
+type calls struct {
+	pending          map[int]ReplicaKey
+	cancels          map[int]context.CancelCauseFunc
+	cancelAll        context.CancelCauseFunc
+	ended, suspected chan int
+}
+
+// await returns when all calls have ended. It cancels those that are not worth waiting for.
+func (r *round) await(ctx context.Context, c *calls) {
 	began, timeout := time.Now(), r.querier.cfg.ReplicaTimeout
 	limit, why := r.querier.cfg.longestCall(ctx)
 	overdue, tooLate := time.NewTimer(timeout), time.NewTimer(limit)
 	defer overdue.Stop()
 	defer tooLate.Stop()
-	for len(pending) > 0 {
+	for len(c.pending) > 0 {
 		select {
-		case i := <-ended:
-			delete(pending, i)
+		case i := <-c.ended:
+			delete(c.pending, i)
 			took := time.Since(began)
 			overdue.Reset(max(timeout, 2*took) - took)
-			if ctx.Err() == nil && r.waitsOnlyForSlow(pending) && r.canSpare(pending) {
-				r.sparedSlow = true
-				cancel(errSlow)
-			}
+		case i := <-c.suspected:
+			r.suspect(c, i)
 		case <-overdue.C:
-			if r.canSpare(pending) {
-				cancel(errOverdue)
+			if r.canSpare(c.pending) {
+				c.cancelAll(errOverdue)
 			}
 		case <-tooLate.C:
-			cancel(why)
+			c.cancelAll(why)
 		}
+		if ctx.Err() == nil && r.waitsOnlyForSlow(c.pending) && r.canSpare(c.pending) {
+			r.sparedSlow = true
+			c.cancelAll(errSlow)
+		}
+	}
+}
+
+// suspect notes that the replica of a call seems to hang. A count gives the replica's tokens to their other owners.
+func (r *round) suspect(c *calls, i int) {
+	key, pending := c.pending[i]
+	if !pending {
+		return
+	}
+	r.suspects[key] = true
+	if r.q.CountOnce() && !hasCause(r.earlier, errSuspect) && r.canSpare(map[int]ReplicaKey{i: key}) {
+		c.cancels[i](errSuspect)
 	}
 }
 
@@ -68,8 +87,7 @@ func (r *round) canSpare(pending map[int]ReplicaKey) bool {
 	r.mu.Lock()
 	without.add(r.excluded)
 	r.mu.Unlock()
-	wasOverdue := func(x Exclusion) bool { return errors.Is(x.Err, errOverdue) }
-	if slices.ContainsFunc(slices.Collect(maps.Values(without)), wasOverdue) {
+	if hasCause(without, errOverdue) {
 		return false
 	}
 	for _, key := range pending {

@@ -18,6 +18,9 @@ import (
 	"github.com/ringctl/ringctl/internal/clock"
 )
 
+// frozen is added to the time of a replica that does not even answer probes.
+const frozen = time.Nanosecond
+
 // slow delays the responses of a cluster by address.
 type slow struct {
 	*cluster
@@ -25,6 +28,9 @@ type slow struct {
 }
 
 func (s slow) Query(ctx context.Context, addr string, role peer.Role, q *query.Request) (*query.Response, error) {
+	if notify := peer.SuspicionOf(ctx); notify != nil && s.takes[addr]%time.Second == frozen {
+		defer time.AfterFunc(200*time.Millisecond, notify).Stop()
+	}
 	if err := clock.Sleep(ctx, s.takes[addr]); err != nil {
 		return nil, err
 	}
@@ -108,6 +114,16 @@ func TestSlowReplicas(t *testing.T) {
 			countRequest(), owners([]string{"a", "c"}, []string{"b", "c"}), takes{"a": 9 * s, "b": 12 * s, "c": 12 * s},
 			outcome{after: 12 * s},
 		},
+		"a frozen owner is replaced at once": {
+			countRequest(), owners(abc), takes{"a": stuck + frozen}, outcome{after: s / 5},
+		},
+		"the only owner may be frozen for a while": {
+			countRequest(), owners(abc[:1]), takes{"a": s + frozen}, outcome{after: s + frozen},
+		},
+		"a search does without a frozen one": {searchRequest(), anyTwo, takes{"c": stuck + frozen}, outcome{after: s / 5}},
+		"a search needs one of two frozen ones": {
+			searchRequest(), anyTwo, takes{"b": s + frozen, "c": stuck + frozen}, outcome{after: s + frozen},
+		},
 		"a search does without one of three": {searchRequest(), anyTwo, takes{"c": stuck}, outcome{after: 10 * s}},
 		"a search waits for two of three": {
 			searchRequest(), anyTwo, takes{"a": 15 * s, "b": 20 * s, "c": stuck}, outcome{after: 40 * s},
@@ -150,4 +166,12 @@ func TestLongestCall(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestACountReturnsToASuspectIfTheOthersFail(t *testing.T) {
+	c := &cluster{plan: owners([]string{"a", "b"}), errs: map[string]error{"b": errDown}}
+	got, detail := runSlowly(t, slow{c, map[string]time.Duration{"a": time.Second + frozen}}, countRequest())
+	if want := (outcome{after: 1200*time.Millisecond + frozen}); got != want {
+		t.Errorf("got %+v (%s), want %+v", got, detail, want)
+	}
 }

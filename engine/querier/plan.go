@@ -65,7 +65,9 @@ type Replica struct {
 	ReadsRecentBlocks bool
 	// Confirm requires that the replica has every span.
 	Confirm bool
-	View    uint64 // see [query.Request]
+	// MayDecline says that the replica has declined none of its tokens so far, see [query.Request].
+	MayDecline bool
+	View       uint64 // see [query.Request]
 	// Placement has the settings by which the replica was chosen.
 	Placement *query.Placement
 	// ViewTime is set for queries of whole traces, for which all must agree on when partitions last changed.
@@ -106,7 +108,11 @@ type Excluded map[ReplicaKey]Exclusion
 func (x Excluded) add(more Excluded) (news bool) {
 	for key, e := range more {
 		old, known := x[key]
-		news = news || !known || e.Failed && !old.Failed
+		again := e.declined != nil && old.declined != nil
+		if again && e.declined.view == old.declined.view { // declining all tokens is the last step
+			e.declined = &decline{view: e.declined.view}
+		}
+		news = news || !known || again || (old.declined != nil && e.declined == nil) || (e.Failed && !old.Failed)
 		x[key] = e
 	}
 	return news
@@ -116,6 +122,14 @@ func (x Excluded) add(more Excluded) (news bool) {
 type Exclusion struct {
 	Err    error
 	Failed bool // it does not answer; otherwise it answers, but may lack spans
+	// declined is set if the replica lacks spans only of some tokens, and would copy them if the querier insisted.
+	declined *decline
+}
+
+// lacking returns why a replica cannot confirm, if it is excluded for more than a decline.
+func (x Excluded) lacking(key ReplicaKey) (_ Exclusion, incomplete bool) {
+	e, ok := x[key]
+	return e, ok && e.declined == nil
 }
 
 // Rings plans queries by the rings. It implements [Planner].
@@ -252,12 +266,15 @@ func (r *placed) divideTokens(p *Plan, q *query.Request, template Replica, exclu
 		}
 	}
 	for keys, candidates := range owners.Ranges(ring.Write) {
-		to := prefer(candidates, func(i *ring.Instance) uint64 { return ranks[i] })
+		declined := func(i *ring.Instance) bool {
+			return len(excluded) > 0 && excluded[ReplicaKey{peer.RoleIngester, i.ID}].declined.covers(template.View, keys)
+		}
+		to := prefer(candidates, func(i *ring.Instance) uint64 { return ranks[i] | rankIf(declined(i), rankDeclined) })
 		if to == nil {
 			lost.add(keys, "no owner answers")
 			continue
 		}
-		x, incomplete := excluded[ReplicaKey{peer.RoleIngester, to.ID}]
+		x, incomplete := excluded.lacking(ReplicaKey{peer.RoleIngester, to.ID})
 		if incomplete {
 			unconfirmed.add(keys, fmt.Sprintf("%s may lack some: %v", to.ID, x.Err))
 		}
@@ -265,8 +282,11 @@ func (r *placed) divideTokens(p *Plan, q *query.Request, template Replica, exclu
 		if !ok {
 			n = len(p.Replicas)
 			shares[to] = n
-			template.ID, template.Addr, template.Confirm = to.ID, to.Addr, !incomplete
+			template.ID, template.Addr, template.Confirm, template.MayDecline = to.ID, to.Addr, !incomplete, !incomplete
 			p.Replicas = append(p.Replicas, template)
+		}
+		if declined(to) {
+			p.Replicas[n].MayDecline = false
 		}
 		share := &p.Replicas[n].Tokens
 		if last := len(*share) - 1; last >= 0 && (*share)[last].Last+1 == keys.First {
@@ -310,23 +330,37 @@ func (g *tokenGap) gaps(code gap.Code) []gap.Gap {
 // unusable is the rank of an instance that must not be queried.
 const unusable = ^uint64(0)
 
+// These bits of a rank put an instance behind all those with only lower bits.
+const (
+	rankOtherZone uint64 = 1 << (32 + iota)
+	rankDeclined
+	rankIncomplete
+)
+
+func rankIf(applies bool, bit uint64) uint64 {
+	if applies {
+		return bit
+	}
+	return 0
+}
+
 // rank orders instances with the same spans, the best first: one that is not excluded, if possible in the zone of this
 // process. Otherwise each process prefers others.
 func (r *placed) rank(i *ring.Instance, role peer.Role, excluded Excluded) uint64 {
-	x, incomplete := excluded[ReplicaKey{role, i.ID}]
+	x, incomplete := excluded.lacking(ReplicaKey{role, i.ID})
 	if x.Failed {
 		return unusable
 	}
-	h := fnv.New32a()
-	h.Write([]byte(r.Addr + i.ID))
-	rank := uint64(h.Sum32())
-	if i.Zone != r.Zone {
-		rank |= 1 << 32
+	hash := func(text string) uint64 {
+		h := fnv.New32a()
+		h.Write([]byte(r.Addr + text))
+		return uint64(h.Sum32())
 	}
-	if incomplete {
-		rank |= 1 << 33
+	rank := hash(i.ID)
+	if i.Zone != "" { // one other zone stands in, because each replica that does so must first fill its caches
+		rank = hash(i.Zone)&^0xFFFF | rank>>16
 	}
-	return rank
+	return rank | rankIf(i.Zone != r.Zone, rankOtherZone) | rankIf(incomplete, rankIncomplete)
 }
 
 // prefer returns the candidate with the best rank; nil if all are unusable.
@@ -432,14 +466,20 @@ func lastMove(partitions *partition.Ring) (last int64) {
 func (r *placed) chooseOwner(p *Plan, q *query.Request, set partition.PartitionSet, excluded Excluded,
 	share []dedup.TokenRange,
 	partitions *partition.Ring, view uint64) {
-	to := prefer(set.Instances, func(i *ring.Instance) uint64 { return r.rank(i, peer.RoleLiveStore, excluded) })
+	declined := func(i *ring.Instance) bool { // an owner of a partition has all its tokens, or none
+		d := excluded[ReplicaKey{peer.RoleLiveStore, i.ID}].declined
+		return d != nil && d.view == view
+	}
+	to := prefer(set.Instances, func(i *ring.Instance) uint64 {
+		return r.rank(i, peer.RoleLiveStore, excluded) | rankIf(declined(i), rankDeclined)
+	})
 	if to == nil {
 		p.addUnreachable(r.needs(peer.RoleLiveStore), gap.New(gap.Unreachable,
 			"recent spans of partition %d: no owner answers; see: ringctl partitions",
 			set.Partition))
 		return
 	}
-	x, incomplete := excluded[ReplicaKey{peer.RoleLiveStore, to.ID}]
+	x, incomplete := excluded.lacking(ReplicaKey{peer.RoleLiveStore, to.ID})
 	if incomplete {
 		p.AddGaps(gap.New(gap.Unconfirmed,
 			"recent spans of partition %d: %s may lack some: %v; see: ringctl partitions",
@@ -448,6 +488,7 @@ func (r *placed) chooseOwner(p *Plan, q *query.Request, set partition.PartitionS
 	replica := Replica{ID: to.ID, Addr: to.Addr, Role: peer.RoleLiveStore, Confirm: !incomplete, View: view,
 		Tokens: share, ReadsRecentBlocks: share != nil, Former: !r.at.InPartitions}
 	replica.Placement, replica.share = r.settings(peer.RoleLiveStore), share
+	replica.MayDecline = !incomplete && !declined(to)
 	if q.WholeTraces {
 		replica.ViewTime = partitions.LastChange()
 	}

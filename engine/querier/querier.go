@@ -59,6 +59,7 @@ type Querier struct {
 	replicas Replicas
 	slots    *slots
 	laggards *laggards
+	declines declines
 }
 
 // New creates a querier.

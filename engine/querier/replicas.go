@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"google.golang.org/grpc/codes"
@@ -49,7 +50,9 @@ func (q *Querier) queryReplicas(ctx context.Context, plan Plan, g *merger) {
 	excluded, pauses, began := Excluded{}, 0, time.Now()
 	slow := q.laggards.slow(began)
 	for {
-		r := q.round(ctx, plan, excluded, slow, g.q)
+		mayAbandon := time.Since(began) < min(settleWait, cmp.Or(q.cfg.MaxWait, settleWait))/2
+		r := q.round(ctx, plan, excluded, slow, g.q, mayAbandon)
+		q.declines.note(g.q.Tenant, r.excluded, time.Now())
 		goesOn := r.refused == nil && ctx.Err() == nil
 		waited := time.Since(began)
 		patient := goesOn && waited < cmp.Or(q.cfg.MaxWait, copyWait)
@@ -61,8 +64,14 @@ func (q *Querier) queryReplicas(ctx context.Context, plan Plan, g *merger) {
 			covered = covered && (plan.coveredIfHeld == nil || plan.coveredIfHeld(r.excluded))
 		}
 		switch {
+		case goesOn && r.otherView && mayAbandon: // the round has no results
 		case goesOn && r.sparedSlow && (len(gaps) > 0 || !covered): // the responses show that they are needed
 			slow = nil
+			continue
+		case goesOn && slow != nil && len(gaps) > 0 && hasCause(excluded, errSuspect): // likewise for a count
+			slow = nil
+			maps.DeleteFunc(excluded, func(_ ReplicaKey, x Exclusion) bool { return errors.Is(x.Err, errSuspect) })
+			plan = q.plan(g.q, excluded)
 			continue
 		case mayWait && r.otherView: // gossip needs a moment to spread a change
 		case goesOn && g.q.CountOnce() && excluded.add(r.excluded):
@@ -85,6 +94,12 @@ func (q *Querier) queryReplicas(ctx context.Context, plan Plan, g *merger) {
 		pauses++
 		plan = q.plan(g.q, excluded)
 	}
+}
+
+// hasCause reports whether a replica was excluded with an error.
+func hasCause(excluded Excluded, cause error) bool {
+	isCause := func(x Exclusion) bool { return errors.Is(x.Err, cause) }
+	return slices.ContainsFunc(slices.Collect(maps.Values(excluded)), isCause)
 }
 
 // onlyUnconfirmed reports whether there are gaps, and each would close if replicas that respond had all spans.
@@ -115,18 +130,23 @@ type round struct {
 	earlier     Excluded // by the rounds before
 	excluded    Excluded
 	otherView   bool  // a replica knows another ring
+	mayAbandon  bool  // end the round as soon as otherView is set, because another round will follow
 	formerHolds bool  // see [Plan.IfHeld]
 	refused     error // the request is wrong or over a limit
 	// fewestCopies is the lowest [query.Response.FewestCopies] other than 0.
 	fewestCopies int
 	soleHolders  map[ReplicaKey]bool // see [query.Response.SoleHolders]
-	slow         Excluded            // need not be waited for
+	slow         Excluded            // need not be waited for; nil if the round waits for all, also for suspects
+	suspects     map[ReplicaKey]bool // seem to hang, see [peer.OnSuspicion]
 	sparedSlow   bool                // a call to one of them was cancelled
 }
 
-func (q *Querier) round(ctx context.Context, plan Plan, earlier, slow Excluded, req *query.Request) *round {
+func (q *Querier) round(
+	ctx context.Context, plan Plan, earlier, slow Excluded, req *query.Request, mayAbandon bool,
+) *round {
 	r := &round{merger: merger{ctx: ctx, q: req}, querier: q, plan: plan, earlier: earlier, excluded: Excluded{}}
-	r.slow, r.soleHolders = slow, map[ReplicaKey]bool{}
+	r.slow, r.soleHolders, r.suspects = slow, map[ReplicaKey]bool{}, map[ReplicaKey]bool{}
+	r.mayAbandon = mayAbandon
 	ctx = peer.WithTicket(ctx, rand.Uint64())
 	responses := r.queryAll(ctx, plan.Replicas, func(int) bool { return true })
 	r.joinSplitTraces(ctx, r.splitByPath(ctx, plan.Replicas, responses), responses)
@@ -152,17 +172,25 @@ func (r *round) queryAll(ctx context.Context, replicas []Replica, selected func(
 	responses := make([]*query.Response, len(replicas))
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	pending, ended := map[int]ReplicaKey{}, make(chan int)
+	c := &calls{pending: map[int]ReplicaKey{}, cancels: map[int]context.CancelCauseFunc{}, cancelAll: cancel}
+	c.ended, c.suspected = make(chan int), make(chan int, len(replicas))
 	began, timings := time.Now(), make([]timing, len(replicas))
 	for i, to := range replicas {
 		if !selected(i) {
 			continue
 		}
-		pending[i] = to.key()
-		go func() {
-			defer func() { ended <- i }()
+		to.MayDecline = to.MayDecline || (r.mayAbandon && !r.q.CountOnce())
+		call, stop := context.WithCancelCause(ctx)
+		c.pending[i], c.cancels[i] = to.key(), stop
+		if r.slow != nil {
+			call = peer.OnSuspicion(call, sync.OnceFunc(func() { c.suspected <- i }))
+		}
+		go func(ctx context.Context) {
+			defer func() { c.ended <- i }()
+			defer stop(nil)
 			response, err := r.querier.queryReplica(ctx, to, r.q)
-			overdue := err != nil && errors.Is(context.Cause(ctx), errOverdue)
+			cause := context.Cause(ctx)
+			overdue := err != nil && (errors.Is(cause, errOverdue) || errors.Is(cause, errSuspect))
 			if err == nil || overdue { // other failures say nothing about its speed
 				timings[i] = timing{to.key(), time.Since(began), err == nil && response.Holds, overdue}
 			}
@@ -174,15 +202,21 @@ func (r *round) queryAll(ctx context.Context, replicas []Replica, selected func(
 				return
 			}
 			why, unconfirmed := response.Unconfirmed()
-			if unconfirmed {
-				r.exclude(to, Exclusion{Err: why})
+			if x := (Exclusion{Err: why}); unconfirmed {
+				if to.MayDecline && len(response.Declined) > 0 {
+					x.declined = newDecline(to.View, response.Declined)
+				}
+				r.exclude(to, x)
+			}
+			if unconfirmed && why.Code == gap.OtherView && r.mayAbandon {
+				cancel(why)
 			}
 			if !unconfirmed || !to.Confirm { // otherwise it has no result
 				responses[i] = response
 			}
-		}()
+		}(call)
 	}
-	r.await(ctx, pending, ended, cancel)
+	r.await(ctx, c)
 	r.querier.laggards.note(slices.DeleteFunc(timings, func(t timing) bool { return t == timing{} }), time.Now())
 	return responses
 }
@@ -224,6 +258,6 @@ func (q *Querier) queryReplica(ctx context.Context, to Replica, req *query.Reque
 		}
 	}
 	part.Confirm, part.View, part.ViewTime, part.Split = to.Confirm, to.View, to.ViewTime, to.Split
-	part.Placement = to.Placement
+	part.Placement, part.MayDecline = to.Placement, to.MayDecline
 	return q.replicas.Query(peer.To(ctx, to.ID), to.Addr, to.Role, &part)
 }

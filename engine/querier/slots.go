@@ -5,6 +5,9 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/ringctl/ringctl/engine/peer"
+	"github.com/ringctl/ringctl/engine/query/budget"
 )
 
 // slots bounds the jobs that run at once. Waiting tenants take turns, so that one with many jobs does not delay the others.
@@ -13,10 +16,12 @@ type slots struct {
 	mu        sync.Mutex
 	free      int
 	perTenant int
-	used      map[string]int             // by tenant
-	waiting   map[string][]chan struct{} // by tenant, oldest first; each is closed when its slot is granted
-	order     []string                   // of the waiting tenants, next first
-	released  time.Time                  // when the last job ended
+	used      map[string]int              // by tenant
+	waiting   map[string][]chan struct{}  // by tenant, oldest first; each is closed when its slot is granted
+	since     map[chan struct{}]time.Time // when each waiting job came
+	all       int
+	order     []string  // of the waiting tenants, next first
+	released  time.Time // when the last job ended
 }
 
 func newSlots(all, perTenant int) *slots {
@@ -24,11 +29,32 @@ func newSlots(all, perTenant int) *slots {
 	if perTenant <= 0 {
 		perTenant = all
 	}
-	return &slots{free: all, perTenant: perTenant, used: map[string]int{}, waiting: map[string][]chan struct{}{}}
+	return &slots{
+		free: all, all: all, perTenant: perTenant, used: map[string]int{}, waiting: map[string][]chan struct{}{},
+		since: map[chan struct{}]time.Time{},
+	}
 }
 
-// acquire waits for a slot. It fails only when ctx ends.
+// maxQueueTime is how long the oldest job of a long queue may have waited before new jobs are refused. The panels of a
+// dashboard arrive within this time, so they all get their turn. In a lasting overload, the queue has only the jobs of
+// this much time, and is soon gone when the overload ends.
+const maxQueueTime = 2 * time.Second
+
+// isFull reports whether the jobs of a tenant arrive faster than they can run.
+func (s *slots) isFull(tenantID string) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	waiting := s.waiting[tenantID]
+	return len(waiting) >= s.all && time.Since(s.since[waiting[0]]) > maxQueueTime
+}
+
+// acquire waits for a slot. It fails when ctx ends, and at once if the tenant's queue is full.
 func (s *slots) acquire(ctx context.Context, tenantID string) error {
+	if s.isFull(tenantID) {
+		return peer.StatusOf(&budget.BusyError{
+			What: "more jobs of the tenant wait than querier.max_concurrent_queries lets run; retry later, or add queriers",
+		})
+	}
 	granted := s.request(tenantID)
 	select {
 	case <-granted:
@@ -38,6 +64,7 @@ func (s *slots) acquire(ctx context.Context, tenantID string) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if i := slices.Index(s.waiting[tenantID], granted); i >= 0 {
+		delete(s.since, granted)
 		s.setWaiting(tenantID, slices.Delete(s.waiting[tenantID], i, i+1))
 	} else { // granted at the same moment
 		s.put(tenantID)
@@ -54,6 +81,7 @@ func (s *slots) request(tenantID string) chan struct{} {
 		s.order = append(s.order, tenantID)
 	}
 	s.waiting[tenantID] = append(s.waiting[tenantID], granted)
+	s.since[granted] = time.Now()
 	s.grant()
 	return granted
 }
@@ -91,6 +119,7 @@ func (s *slots) grant() {
 		id := s.order[i]
 		waiting := s.waiting[id]
 		close(waiting[0])
+		delete(s.since, waiting[0])
 		s.free--
 		s.used[id]++
 		s.order = append(slices.Delete(s.order, i, i+1), id)

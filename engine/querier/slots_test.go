@@ -8,6 +8,9 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 )
 
 func granted(slot chan struct{}) bool {
@@ -123,5 +126,33 @@ func TestBusyLastsUntilTheNextQuery(t *testing.T) {
 		check("right after it", true)
 		time.Sleep(time.Second)
 		check("a second later", false)
+	})
+}
+
+// A burst may wait. Once the queue has not moved for a while, further jobs of its tenant are refused at once.
+func TestALastingQueueRefusesNewJobs(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newSlots(2, 1)
+		for range 50 {
+			s.request("busy")
+		}
+		try := func(tenantID string) error {
+			ctx, cancel := context.WithTimeout(t.Context(), time.Millisecond)
+			defer cancel()
+			return s.acquire(ctx, tenantID)
+		}
+		if err := try("busy"); !errors.Is(err, context.DeadlineExceeded) {
+			t.Errorf("during a burst: got %v, want the job to wait", err)
+		}
+		time.Sleep(maxQueueTime)
+		if busy, calm := try("busy"), try("calm"); status.Code(busy) != codes.Aborted || calm != nil {
+			t.Errorf("later: got %v, and %v for another tenant; want a refusal for the first only", busy, calm)
+		}
+		for range 48 {
+			s.release("busy")
+		}
+		if err := try("busy"); !errors.Is(err, context.DeadlineExceeded) {
+			t.Errorf("when the queue is short again: got %v, want the job to wait", err)
+		}
 	})
 }

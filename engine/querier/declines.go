@@ -1,0 +1,85 @@
+package querier
+
+import (
+	"maps"
+	"sync"
+	"time"
+
+	"github.com/ringctl/ringctl/engine/query/dedup"
+	"github.com/ringctl/ringctl/engine/ring"
+)
+
+// A replica that has just become an owner of some tokens lacks their earlier spans. If the request allows that, the
+// replica declines these tokens instead of copying their spans first, and the querier gives them to their other owners.
+// Only if no other owner can answer does the querier insist.
+
+// decline is the reason for excluding a replica from some tokens.
+type decline struct {
+	view uint64                  // it holds for this ring only
+	has  func(token uint32) bool // nil for all tokens
+}
+
+func newDecline(view uint64, tokens []dedup.TokenRange) *decline {
+	if dedup.HasAllTokens(tokens) {
+		return &decline{view: view}
+	}
+	return &decline{view, dedup.HasToken(tokens)}
+}
+
+// covers reports whether the replica has declined a range of a ring. Declined tokens are ranges of the same ring or of
+// an earlier one, so the two ends usually tell. If they do not, the replica declines again.
+func (d *decline) covers(view uint64, keys ring.TokenRange) bool {
+	return d != nil && d.view == view && (d.has == nil || d.has(keys.First) || d.has(keys.Last))
+}
+
+// declinedFor is how long a querier remembers a decline. Without that memory, each query would take two rounds for as
+// long as a replica copies.
+const declinedFor = 5 * time.Second
+
+// declines remembers the latest declines. The zero value is empty. Safe for concurrent use.
+type declines struct {
+	mu       sync.Mutex
+	byTenant map[string]map[ReplicaKey]datedExclusion
+}
+
+type datedExclusion struct {
+	Exclusion
+	at time.Time
+}
+
+// note remembers the declines among some exclusions.
+func (d *declines) note(tenantID string, excluded Excluded, now time.Time) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for key, x := range excluded {
+		if x.declined == nil {
+			continue
+		}
+		if d.byTenant == nil {
+			d.byTenant = map[string]map[ReplicaKey]datedExclusion{}
+		}
+		if d.byTenant[tenantID] == nil {
+			d.byTenant[tenantID] = map[ReplicaKey]datedExclusion{}
+		}
+		d.byTenant[tenantID][key] = datedExclusion{x, now}
+	}
+}
+
+// with returns some exclusions together with the remembered declines of a tenant.
+func (d *declines) with(tenantID string, excluded Excluded, now time.Time) Excluded {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	maps.DeleteFunc(d.byTenant, func(_ string, all map[ReplicaKey]datedExclusion) bool {
+		maps.DeleteFunc(all, func(_ ReplicaKey, x datedExclusion) bool { return now.Sub(x.at) > declinedFor })
+		return len(all) == 0
+	})
+	if d.byTenant[tenantID] == nil {
+		return excluded
+	}
+	out := Excluded{}
+	for key, x := range d.byTenant[tenantID] {
+		out[key] = x.Exclusion
+	}
+	maps.Copy(out, excluded)
+	return out
+}

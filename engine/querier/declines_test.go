@@ -1,0 +1,85 @@
+package querier
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/gap"
+	"github.com/ringctl/ringctl/engine/partition"
+	"github.com/ringctl/ringctl/engine/peer"
+	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/engine/query/dedup"
+	"github.com/ringctl/ringctl/engine/ring"
+)
+
+// newOwners are replicas that lack the spans of some tokens.
+type newOwners struct {
+	lacks map[string][]dedup.TokenRange
+
+	mu    sync.Mutex
+	calls []string // a replica, with "?" if it has declined and "!" if the querier has insisted
+}
+
+func (n *newOwners) Query(_ context.Context, addr string, _ peer.Role, q *query.Request) (*query.Response, error) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	response, lacks := q.EmptyResponse(), dedup.HasToken(append([]dedup.TokenRange{}, n.lacks[addr]...))
+	switch {
+	case !slices.ContainsFunc(q.Metrics.Tokens, func(t dedup.TokenRange) bool { return lacks(t.First) || lacks(t.Last) }):
+	case q.MayDecline:
+		response.SetUnconfirmed(gap.New(gap.Copying, "new owner"))
+		response.Declined, addr = n.lacks[addr], addr+"?"
+	default:
+		addr += "!"
+	}
+	n.calls = append(n.calls, addr)
+	return response, nil
+}
+
+// Replica a is in the querier's zone. Each case lists the calls of two counts in a row, and of one much later.
+func TestDeclinedTokensGoToTheirOtherOwners(t *testing.T) {
+	all := []dedup.TokenRange{{Last: ^uint32(0)}}
+	for want, lacks := range map[string]map[string][]dedup.TokenRange{
+		"a; a; a":                {},
+		"a a? b; a b; a a? b":    {"a": {{First: 0, Last: 99}}},
+		"a? b; b; a? b":          {"a": all},
+		"a! a? b?; a!; a! a? b?": {"a": all, "b": all},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			d := ring.NewDesc()
+			d.Instances["a"] = ring.Instance{ID: "a", Addr: "a", Zone: "near", Tokens: []uint32{100, 300}}
+			d.Instances["b"] = ring.Instance{ID: "b", Addr: "b", Zone: "far", Tokens: []uint32{200}}
+			ingesters, none := ring.New(d, ring.Config{ReplicationFactor: 2}), ring.New(ring.NewDesc(), ring.Config{})
+			rings := &Rings{
+				Place: func(string) Placement {
+					return Placement{
+						Ingesters: ingesters, Shard: ingesters, LiveStores: none, Partitions: partition.New(&partition.Desc{}),
+					}
+				},
+				Sources: func(peer.Role, *query.Request) ([]columnar.Source, bool) { return nil, false },
+				Zone:    "near", Now: time.Now,
+			}
+			replicas := &newOwners{lacks: lacks}
+			q := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: time.Minute}, rings, &cluster{}, replicas)
+			var got []string
+			for _, pause := range []time.Duration{0, time.Second, declinedFor} {
+				time.Sleep(pause)
+				response, err := q.RunJob(t.Context(), &query.Job{Request: countRequest(), Recent: true})
+				if err != nil || len(response.Missing) > 0 {
+					t.Fatalf("%v: got %+v and %v, want a complete result", lacks, response, err)
+				}
+				slices.Sort(replicas.calls)
+				got, replicas.calls = append(got, strings.Join(replicas.calls, " ")), nil
+			}
+			if text := strings.Join(got, "; "); text != want {
+				t.Errorf("%v: got the calls %q, want %q", lacks, text, want)
+			}
+		})
+	}
+}
