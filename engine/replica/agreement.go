@@ -41,10 +41,10 @@ type findings struct {
 
 // canSurvey reports whether a survey can extend the agreement with the other replica.
 func (l *link) canSurvey(now time.Time) bool {
-	return l.canCoordinate() && l.agreed > now.Add(-maxReach).UnixNano()
+	return l.canCoordinate() && l.agreement.until.here(0).After(now.Add(-maxReach)) // the clocks are close
 }
 
-func (l *link) canCoordinate() bool { return l.surveys && time.Duration(l.ahead).Abs() <= maxSkew }
+func (l *link) canCoordinate() bool { return l.process.surveys && l.process.ahead.Abs() <= maxSkew }
 
 // surveyRequest returns the request for a survey that covers some links, or nil if exchanges are the better way.
 func (c *core) surveyRequest(links []*link, now time.Time) *peerpb.SurveyRequest {
@@ -52,7 +52,7 @@ func (c *core) surveyRequest(links []*link, now time.Time) *peerpb.SurveyRequest
 	for _, l := range links {
 		if l.canSurvey(now) {
 			useful++
-			since = min(since, l.agreed)
+			since = min(since, int64(l.agreement.until))
 		}
 	}
 	if useful < surveyFrom || c.thin.copies > 0 { // only exchanges bring the evidence that ends thin spans
@@ -88,21 +88,21 @@ func (c *core) standing(l *link, f *findings) error {
 	if f == nil {
 		return errUnsettled
 	}
-	m := f.members[l.id]
+	m, a := f.members[l.id], l.agreement
 	switch {
 	case f.silent[l.id]:
 		return errUnreachable
-	case m == nil, m.GetStarted() != l.started, m.GetComplete() != l.diskSince: // the agreement is with another process
-		return errUnsettled
+	case m == nil, peerTime(m.GetStarted()) != l.process.started, peerTime(m.GetComplete()) != l.process.diskSince:
+		return errUnsettled // the agreement is with another process
 	case m.GetThin(), m.GetShards() != c.placed.Shards, c.placed.spread().differs(spreadOf(m.GetPlacement())):
 		return errUnsettled // an exchange notes what that means for earlier placements
-	case l.agreed < f.GetSince(), l.agreed <= f.GetDifferences()[l.id]:
+	case a.until < peerTime(f.GetSince()), a.until <= peerTime(f.GetDifferences()[l.id]):
 		return errUnsettled
-	case l.comparedEpoch != c.epoch && l.compared >= f.GetEarliest():
+	case a.epoch != c.epoch && a.made >= peerTime(f.GetEarliest()):
 		// The agreement is newer than the survey and was made under other owners, so it may have skipped a move that
 		// matters under the owners of the survey.
 		return errUnsettled
-	case m.GetOwners() != c.hash:
+	case m.GetOwners() != c.share.owners:
 		return errOwners
 	}
 	return nil
@@ -115,7 +115,8 @@ func (c *core) extend(l *link, f *findings, exchanging bool) error {
 	if standing != nil && !errors.Is(standing, errOwners) {
 		return standing
 	}
-	l.agreed = max(l.agreed, f.GetUntil())
+	until := peerTime(f.GetUntil())
+	l.agreement.until = max(l.agreement.until, until)
 	if exchanging || len(l.missing) > 0 {
 		return errUnsettled
 	}
@@ -131,13 +132,16 @@ func (c *core) extend(l *link, f *findings, exchanging bool) error {
 	if standing != nil {
 		return standing
 	}
-	if l.uncopied() { // the other replica has reported no move, so it has no span of the gained tokens
-		l.copied, l.gained, l.verified = l.changes, nil, f.GetUntil()
+	if l.hasDebt() && !l.agreement.exceptDebt { // the peer has reported no move, so it has no span of the gained tokens
+		l.paidDebt()
+		l.cursor = until
 	}
-	l.verified = max(l.verified, f.GetUntil())
-	if l.completeEpoch != c.epoch || l.complete < at.UnixNano() || l.synced > at.Add(maxSkew).UnixNano() {
-		l.synced, l.syncedEpoch = at.UnixNano(), c.epoch
-		l.complete, l.completeEpoch = l.synced, c.epoch
+	l.cursor = max(l.cursor, until)
+	if l.caughtUp.epoch != c.epoch || l.caughtUp.at < own(at) || l.compared.at > own(at.Add(maxSkew)) {
+		l.compared = mark{own(at), c.epoch}
+		if !l.hasDebt() {
+			l.caughtUp = l.compared
+		}
 	}
 	return nil
 }
@@ -145,8 +149,12 @@ func (c *core) extend(l *link, f *findings, exchanging bool) error {
 // vouch applies the survey for a confirmation to a link, and returns its standing.
 func (c *core) vouch(l *link, f *findings, of *confirmation, now time.Time) error {
 	standing := c.standing(l, f)
-	if standing == nil {
-		c.cover(of.epoch, of.tenant, f.GetBlocks()[l.id].GetIds(), now)
+	switch {
+	case standing != nil:
+	case l.agreement.exceptDebt && c.owes(l, of.tenant, of.wanted):
+		return errUnsettled
+	case !l.agreement.exceptDebt && of.epoch == c.epoch:
+		c.cover(c.share, of.tenant, f.GetBlocks()[l.id].GetIds(), now)
 	}
 	return standing
 }

@@ -19,25 +19,54 @@ const (
 func (r *Reconciler) reconcile(ctx context.Context) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
-	exchange := func(l *conn) {
-		if err := r.refresh(ctx, l, r.cfg.Now(), settle, ""); err != nil && ctx.Err() == nil {
-			r.log.Debug("replica not reconciled", "replica", l.link.id, "err", err)
-		}
-	}
+	defer r.end()
+	exchange := func(to *conn) { r.refreshOrDetach(ctx, to, &wg) }
 	// Replicas that may hang have a backlog of their own, so that they do not hold up a repair.
 	usual, mayHang := &backlog{wg: &wg, exchange: exchange}, &backlog{wg: &wg, exchange: exchange}
 	tick := time.NewTicker(exchangePeriod)
 	defer tick.Stop()
-	for round := 0; ; round++ {
+	for round := 0; ; {
 		responsive, doubtful := r.due(ctx, round)
 		usual.add(ctx, responsive)
 		mayHang.add(ctx, doubtful)
 		r.digests.expire()
 		r.tidy()
+		var soon <-chan time.Time
+		if r.hastens() {
+			soon = time.After(exchangePeriod / 10)
+		}
 		select {
 		case <-ctx.Done():
 			return
+		case <-soon:
 		case <-tick.C:
+			if round++; round%int(progressPeriod/exchangePeriod) == 0 && r.digests.changedWithin(2*progressPeriod) {
+				r.saveProgress()
+			}
+		}
+	}
+}
+
+// refreshOrDetach refreshes a link for a backlog. It returns early from a large backfill, which goes on in wg, so that
+// the backfill does not hold up the exchanges with this peer and with the others.
+func (r *Reconciler) refreshOrDetach(ctx context.Context, to *conn, wg *sync.WaitGroup) {
+	done := make(chan struct{})
+	wg.Go(func() {
+		defer close(done)
+		if err := r.refresh(ctx, to, r.cfg.Now(), settle, ""); err != nil && ctx.Err() == nil {
+			r.log.Debug("replica not reconciled", "replica", to.link.id, "err", err)
+		}
+	})
+	tick := time.NewTicker(longCopy)
+	defer tick.Stop()
+	for {
+		select {
+		case <-done:
+			return
+		case <-tick.C:
+			if to.backfilling.many.Load() && !to.exchanging.runs() {
+				return
+			}
 		}
 	}
 }
@@ -62,16 +91,18 @@ func (r *Reconciler) due(ctx context.Context, round int) (responsive, doubtful [
 	conns := r.connect(now)
 	limit := slowLimit(conns)
 	var silent []*conn
-	for _, l := range conns {
+	for _, to := range conns {
 		// A replica that misses one survey is usually back for the next, so not all others call it at once.
-		mayWait := l.failed.Load() || now.Sub(time.Unix(0, l.link.agreed)) < 2*quietPeriod
-		switch standing := r.core.extend(l.link, f, len(l.busy) > 0); {
+		mayWait := to.failed.Load() || now.Sub(to.link.agreement.until.here(0)) < 2*quietPeriod
+		switch standing := r.core.extend(to.link, f, to.exchanging.runs()); {
 		case errors.Is(standing, errUnreachable) && mayWait && !coordinates:
-			silent = append(silent, l)
-		case errors.Is(standing, errUnreachable), l.failed.Load(), l.isSlowerThan(limit):
-			doubtful = append(doubtful, l) // also if it is equal, because only a call can show that it has recovered
+			silent = append(silent, to)
+		case errors.Is(standing, errUnreachable), to.failed.Load(), to.isSlowerThan(limit):
+			doubtful = append(doubtful, to) // also if it is equal, because only a call can show that it has recovered
 		case errors.Is(standing, errUnsettled):
-			responsive = append(responsive, l)
+			responsive = append(responsive, to)
+		case to.link.agreement.exceptDebt && r.core.needsBackfill(to.link, now) && !to.backfilling.runs():
+			responsive = append(responsive, to) // no survey can settle this debt
 		}
 	}
 	// The coordinator notices when a silent replica returns, unless only the coordinator cannot reach it. For that case
@@ -89,8 +120,8 @@ func (r *Reconciler) isQuiet() bool {
 	}
 	now := r.lock()
 	defer r.mu.Unlock()
-	hasWork := func(l *conn) bool {
-		return l.failed.Load() || l.link.uncopied() || l.link.lacking || l.link.disagreement != nil
+	hasWork := func(to *conn) bool {
+		return to.failed.Load() || to.link.hasDebt() || to.link.lacking || to.link.disagreement != nil
 	}
 	return now.Sub(r.core.changed).Abs() > quietAfter && r.core.thin.copies == 0 &&
 		!slices.ContainsFunc(r.connect(now), hasWork)

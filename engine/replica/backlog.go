@@ -45,7 +45,7 @@ type backlog struct {
 
 // add queues the exchanges with some replicas, unless their last exchanges have not ended.
 func (b *backlog) add(ctx context.Context, conns []*conn) {
-	conns = slices.DeleteFunc(conns, func(l *conn) bool { return len(l.busy) > 0 || l.queued.Swap(true) })
+	conns = slices.DeleteFunc(conns, func(to *conn) bool { return to.exchanging.runs() || to.queued.Swap(true) })
 	slices.SortFunc(conns, byRank)
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -59,14 +59,14 @@ func (b *backlog) add(ctx context.Context, conns []*conn) {
 func byRank(a, b *conn) int { return cmp.Compare(a.rank, b.rank) }
 
 func (b *backlog) work(ctx context.Context) {
-	for l, left := b.next(); l != nil && ctx.Err() == nil; l, left = b.next() {
+	for to, left := b.next(); to != nil && ctx.Err() == nil; to, left = b.next() {
 		began := time.Now()
-		b.exchange(l)
-		took := time.Duration(l.lastLatency.Load()) // without the time for copying spans
-		if l.failed.Load() {
+		b.exchange(to)
+		took := time.Duration(to.lastLatency.Load()) // without the time for copying spans
+		if to.failed.Load() {
 			took = min(time.Since(began), digestTimeout)
 		}
-		l.queued.Store(false)
+		to.queued.Store(false)
 		if left > longBacklog && took > slowFrom {
 			_ = clock.Sleep(ctx, restFactor*took) // the loop checks ctx
 		}
@@ -74,44 +74,42 @@ func (b *backlog) work(ctx context.Context) {
 }
 
 // next returns the next replica, and how many others wait. A worker that gets nil must end.
-func (b *backlog) next() (l *conn, left int) {
+func (b *backlog) next() (to *conn, left int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if len(b.waiting) == 0 || b.workers > atOnce(len(b.waiting)) {
 		b.workers--
 		return nil, 0
 	}
-	l, b.waiting = b.waiting[0], b.waiting[1:]
-	return l, len(b.waiting)
+	to, b.waiting = b.waiting[0], b.waiting[1:]
+	return to, len(b.waiting)
 }
 
-// inGrowingWindow runs the exchanges of a query, and returns their errors. Each quick response lets one more exchange
-// run at once, so a healthy ring needs few rounds, and queries do not renew an overload. A replica whose turn comes too
-// late for ctx counts as unreachable.
-func inGrowingWindow(ctx context.Context, conns []*conn, exchange func(*conn) error) []error {
-	errs, turns := make([]error, len(conns)), make(chan struct{}, 2*len(conns))
-	var wg sync.WaitGroup
-	for n, l := range conns {
+// inGrowingWindow runs the exchanges of a query, and calls done with the error of each. Each quick response lets one
+// more exchange run at once, so a healthy ring needs few rounds, and queries do not renew an overload. A replica whose
+// turn comes too late for ctx counts as unreachable.
+func inGrowingWindow(ctx context.Context, conns []*conn, exchange func(*conn) error, done func(*conn, error)) {
+	turns := make(chan struct{}, 2*len(conns))
+	for n, to := range conns {
 		waited := n >= atOnce(len(conns))
 		if waited {
 			<-turns // the running exchanges end with ctx
 			if ctx.Err() != nil {
 				turns <- struct{}{}
-				errs[n] = errUnreachable
+				done(to, errUnreachable)
 				continue
 			}
 		}
-		wg.Go(func() {
-			errs[n] = exchange(l)
-			if waited && errs[n] != nil && ctx.Err() != nil {
-				errs[n] = errUnreachable
+		go func() {
+			err := exchange(to)
+			if waited && err != nil && ctx.Err() != nil {
+				err = errUnreachable
 			}
 			turns <- struct{}{}
-			if errs[n] == nil && time.Duration(l.lastLatency.Load()) <= slowFrom {
+			if err == nil && time.Duration(to.lastLatency.Load()) <= slowFrom {
 				turns <- struct{}{}
 			}
-		})
+			done(to, err)
+		}()
 	}
-	wg.Wait()
-	return errs
 }

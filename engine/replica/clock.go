@@ -2,6 +2,22 @@ package replica
 
 import "time"
 
+// ownTime is a time by the clock of this replica, and peerTime a time by the clock of another one, both in Unix ns. The
+// two clocks may differ by any amount, so the compiler keeps their times apart.
+type (
+	ownTime  int64
+	peerTime int64
+)
+
+func own(t time.Time) ownTime { return ownTime(t.UnixNano()) }
+
+func (t ownTime) time() time.Time { return time.Unix(0, int64(t)) }
+
+func (t peerTime) add(d time.Duration) peerTime { return t + peerTime(d) }
+
+// here returns about the same moment by the clock of this replica, for a peer whose clock is some time ahead.
+func (t peerTime) here(ahead time.Duration) time.Time { return time.Unix(0, int64(t)).Add(-ahead) }
+
 // forwardClock follows a clock but never goes back. Other replicas ask for what changed since a time that they were
 // told, so a span that is dated before it would never be compared.
 //

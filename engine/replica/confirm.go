@@ -13,6 +13,7 @@ import (
 	"github.com/ringctl/ringctl/engine/peer"
 	"github.com/ringctl/ringctl/engine/query"
 	"github.com/ringctl/ringctl/engine/query/dedup"
+	"github.com/ringctl/ringctl/engine/ring"
 	"github.com/ringctl/ringctl/internal/clock"
 )
 
@@ -67,7 +68,7 @@ func (r *Reconciler) scarceCopies(q *query.Request) (fewest int, soleHolders []s
 func (r *Reconciler) check(ctx context.Context, q *query.Request) error {
 	if q.Confirm {
 		tokens, _ := q.Tokens()
-		return r.explainShard(q, r.Confirm(ctx, q.Tenant, tokens))
+		return r.explainShard(q, r.confirmFor(ctx, q.Tenant, tokens, q.MayDecline))
 	}
 	if err := r.checkDepartures(ctx, q.Tenant); err != nil {
 		return err
@@ -102,11 +103,39 @@ func (r *Reconciler) explainShard(q *query.Request, err error) error {
 // Confirm returns nil when this replica has every span of a tenant that was acknowledged before the call, of the traces with
 // these tokens (nil: all). Otherwise the error tells why it may have less.
 func (r *Reconciler) Confirm(ctx context.Context, tenantID string, tokens []dedup.TokenRange) error {
-	deadline := time.Now().Add(confirmTimeout)
+	return r.confirmFor(ctx, tenantID, tokens, false)
+}
+
+// declinedError says that this replica would have to copy many spans of some tokens first.
+type declinedError struct {
+	error
+	tokens []dedup.TokenRange
+}
+
+func (e declinedError) Unwrap() error { return e.error }
+
+// decline returns the error with which a confirmation leaves some tokens to their other owners.
+func decline(why error, tokens []ring.TokenRange) error {
+	e := declinedError{error: why}
+	for _, t := range tokens {
+		e.tokens = append(e.tokens, dedup.TokenRange(t))
+	}
+	return e
+}
+
+// confirmFor is Confirm. With mayDecline, it returns a [declinedError] instead of waiting for a large copy.
+func (r *Reconciler) confirmFor(
+	ctx context.Context, tenantID string, tokens []dedup.TokenRange, mayDecline bool,
+) error {
+	deadline, wanted := time.Now().Add(confirmTimeout), requested(tokens)
 	for attempt := uint64(1); ; attempt++ {
-		err := r.confirm(ctx, &confirmation{tenant: tenantID, tokens: tokens})
+		f := &confirmation{tenant: tenantID, tokens: tokens, wanted: wanted, mayDecline: mayDecline}
+		err := r.confirm(ctx, f)
 		if err == nil {
 			return nil
+		}
+		if why, ok := errors.AsType[gap.Gap](err); ok && why.Code == gap.Copying {
+			return r.refuseForCopy(f, err)
 		}
 		// Gossip needs a moment to spread a change.
 		passing := errors.Is(err, errOwners) || errors.Is(err, errChanged)
@@ -120,6 +149,58 @@ func (r *Reconciler) Confirm(ctx context.Context, tenantID string, tokens []dedu
 	}
 }
 
+// refuseForCopy returns the error of a confirmation that would have to wait for a copy.
+func (r *Reconciler) refuseForCopy(f *confirmation, err error) error {
+	if _, declined := errors.AsType[declinedError](err); declined {
+		return err
+	}
+	if f.mayDecline {
+		return decline(err, requested(nil))
+	}
+	r.m.unconfirmed.Inc()
+	r.repairs.hurry(r.cfg.Now())
+	return err
+}
+
+// errNewOwner says that this replica has not copied the earlier spans of some tokens.
+var errNewOwner error = gap.New(gap.Copying, "it has become an owner of these tokens only just now")
+
+var errStarting error = gap.New(gap.Copying, "it has just started")
+
+// begin prepares a confirmation. If the replica lacks the earlier spans of a wanted token, and will for a while, it
+// declines all such tokens. If it may not decline, it stops waiting for absent instances.
+func (r *Reconciler) begin(f *confirmation) (now time.Time, _ error) {
+	now = r.lock()
+	defer r.mu.Unlock()
+	c := r.core
+	f.epoch = c.epoch
+	if f.mayDecline && r.checkStart(now) != nil { // its caches are empty too
+		return now, decline(errStarting, requested(nil))
+	}
+	var lacks []ring.TokenRange
+	waits := c.awaitsReturn(now)
+	for _, to := range r.connect(now) {
+		if !to.link.hasDebt() || to.failed.Load() {
+			continue
+		}
+		switch {
+		case f.mayDecline && to.backfilling.isLong(now):
+			o := c.owed(to.link, f.tenant)
+			lacks = merge(lacks, merge(o.old, o.recent))
+		case waits && to.link.debt.from != nil:
+			lacks = merge(lacks, c.owed(to.link, f.tenant).old)
+		}
+	}
+	switch {
+	case len(intersect(lacks, f.wanted)) == 0:
+	case f.mayDecline:
+		return now, decline(errNewOwner, lacks)
+	default:
+		c.stopWaiting()
+	}
+	return now, nil
+}
+
 // confirm finds out which healthy replicas are equal to this one, and lets the core judge whether these are enough. It
 // counts a replica as equal only for a survey or an exchange that began after the query. The state of a link does not
 // tell that: the comparisons of every second change it meanwhile.
@@ -127,9 +208,10 @@ func (r *Reconciler) Confirm(ctx context.Context, tenantID string, tokens []dedu
 // Replicas that are slow, or that the coordinator has not reached, first count as unreachable. The rules of the core
 // hold whatever the reason for that is. Only if the rules then refuse does the query wait for these replicas.
 func (r *Reconciler) confirm(ctx context.Context, f *confirmation) error {
-	since := r.lock()
-	f.epoch = r.core.epoch
-	r.mu.Unlock()
+	since, err := r.begin(f)
+	if err != nil {
+		return err
+	}
 	found, err := r.consult(ctx, f.tenant, 0)
 	if err != nil {
 		return err
@@ -155,47 +237,105 @@ func (r *Reconciler) sortOut(f *confirmation, found *findings) (needed, reserve 
 	conns := r.connect(now)
 	limit := slowLimit(conns)
 	f.results = make(map[string]error, len(conns))
-	for _, l := range conns {
-		result := r.core.vouch(l.link, found, f, now)
+	for _, to := range conns {
+		result := r.core.vouch(to.link, found, f, now)
 		switch {
 		case result == nil:
 		case errors.Is(result, errOwners):
 			return nil, nil, result
-		case l.failed.Load():
+		case to.failed.Load():
 			result = errUnreachable
-		case r.isCopying(l):
+		case to.exchanging.isLong(now), to.backfilling.isLong(now) && r.core.owes(to.link, f.tenant, f.wanted):
 			result = errCopying
-		case errors.Is(result, errUnreachable), l.isSlowerThan(limit):
-			result, reserve = errUnreachable, append(reserve, l)
+		case errors.Is(result, errUnreachable), to.isSlowerThan(limit):
+			result, reserve = errUnreachable, append(reserve, to)
 		default:
-			needed = append(needed, l)
+			result, needed = errUnreachable, append(needed, to) // until its exchange has ended
 		}
-		f.results[l.link.id] = result
+		f.results[to.link.id] = result
 	}
-	// Replicas that hang come last, because each of them holds up the following ones.
-	slices.SortStableFunc(reserve, func(a, b *conn) int { return cmp.Compare(b.link.agreed, a.link.agreed) })
+	// Replicas that hang come last, because each of them holds up the following ones. Whole zones often hang together.
+	inZone := map[string]int{}
+	for _, to := range reserve {
+		inZone[to.link.zone]++
+	}
+	slices.SortStableFunc(reserve, func(a, b *conn) int {
+		return cmp.Or(cmp.Compare(inZone[a.link.zone], inZone[b.link.zone]),
+			cmp.Compare(b.link.agreement.until, a.link.agreement.until))
+	})
 	return needed, reserve, nil
 }
 
 // judgeWith adds the results of exchanges with some replicas to a confirmation, and returns the decision of the core.
+// If the exchanges take long, it does without the remaining ones as soon as the core allows that.
 func (r *Reconciler) judgeWith(ctx context.Context, f *confirmation, conns []*conn, since time.Time) error {
-	errs := inGrowingWindow(ctx, conns, func(l *conn) error { return r.catchUp(ctx, l, since, f.tenant) })
-	for n, l := range conns {
-		f.results[l.link.id] = errs[n]
+	judge := func(c *core, now time.Time) error { return c.judge(f, now) }
+	if len(conns) == 0 {
+		return decide(r, judge)
 	}
-	return decide(r, func(c *core, now time.Time) error { return c.judge(f, now) })
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	type result struct {
+		id  string
+		err error
+	}
+	results := make(chan result, len(conns))
+	go inGrowingWindow(ctx, conns, func(to *conn) error { return r.catchUp(ctx, to, since, f) },
+		func(to *conn, err error) { results <- result{to.link.id, err} })
+	tick := time.NewTicker(slowFrom)
+	defer tick.Stop()
+	for pending := len(conns); pending > 0; {
+		select {
+		case x := <-results:
+			f.results[x.id] = x.err
+			pending--
+		case <-tick.C:
+			if decide(r, judge) == nil {
+				return nil
+			}
+		}
+	}
+	return decide(r, judge)
 }
 
-// catchUp returns nil when this replica has all spans of a tenant that another one had at a time.
-func (r *Reconciler) catchUp(ctx context.Context, l *conn, since time.Time, tenantID string) error {
-	x, err := r.exchange(ctx, l, goal{since: since, tenant: tenantID})
+// catchUp returns nil when this replica has all wanted spans that another one had at a time.
+func (r *Reconciler) catchUp(ctx context.Context, to *conn, since time.Time, f *confirmation) error {
+	owes := func() bool {
+		return decide(r, func(c *core, _ time.Time) bool { return c.owes(to.link, f.tenant, f.wanted) })
+	}
+	var x *exchange
+	var err error
+	g := goal{since: since, tenant: f.tenant, forQuery: true}
+	if !owes() {
+		x, err = r.exchange(ctx, to, g)
+	}
+	if err == nil && (x == nil || owes()) { // the exchange may have found that the peer's clock went back
+		x, err = r.backfillForQuery(ctx, to, g, f.mayDecline)
+	}
 	switch {
+	case err == nil && x.disagreement == nil && owes():
+		return errChanged
 	case err == nil:
 		return x.disagreement
-	case l.failed.Load():
+	case to.failed.Load():
 		return errUnreachable
-	case ctx.Err() != nil && slices.Contains(r.Uncopied(), l.link.id):
+	case ctx.Err() != nil && slices.Contains(r.Uncopied(), to.link.id):
 		return gap.New(gap.Copying, "%v", err)
 	}
 	return err
+}
+
+// backfillForQuery pays the debt of a link for one tenant. A query that may go elsewhere waits only briefly for that.
+func (r *Reconciler) backfillForQuery(ctx context.Context, to *conn, g goal, mayDecline bool) (*exchange, error) {
+	patience := confirmTimeout
+	if mayDecline {
+		patience = longCopy
+	}
+	waiting, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	if to.backfilling.acquire(waiting) != nil {
+		return nil, errCopying
+	}
+	defer to.backfilling.release()
+	return r.backfill(ctx, to, g, patience)
 }

@@ -62,10 +62,10 @@ func TestAComparisonWithoutTheCopyDoesNotCoverALoss(t *testing.T) {
 	m := newTripleRing(t)
 	a := m.directPeers["a"]
 	a.core.left = time.Now()
-	l := a.conns["b"]
-	l.link.missing["t"] = 1
+	to := a.conns["b"]
+	to.link.missing["t"] = 1
 	m.refuseKeys = errors.New("connection lost")
-	if err := a.refresh(t.Context(), l, time.Now(), 0, ""); !errors.Is(err, m.refuseKeys) {
+	if err := a.refresh(t.Context(), to, time.Now(), 0, ""); !errors.Is(err, m.refuseKeys) {
 		t.Fatalf("got %v, want the error of the copy", err)
 	}
 	m.down, m.refuseKeys = "b", nil

@@ -1,6 +1,7 @@
 package replica
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -27,13 +28,16 @@ func (r *Reconciler) consult(ctx context.Context, tenantID string, maxAge time.D
 	if r.surveyors == nil {
 		return nil, nil
 	}
-	req, known, coordinators := r.planSurvey()
+	req, known, coordinators := r.planSurvey(tenantID)
 	if req == nil {
 		return nil, nil
 	}
 	req.Role, req.Tenant, req.MaxAge, req.Ticket = r.cfg.Role, tenantID, int64(maxAge), peer.TicketOf(ctx)
 	sent := r.cfg.Now()
 	response, err := r.askInTurn(ctx, coordinators, req)
+	if tenantID == "" {
+		r.calm.Store(response.GetCalm())
+	}
 	if err != nil {
 		return nil, fmt.Errorf("the replicas could not be compared: %w", err)
 	}
@@ -46,21 +50,28 @@ func (r *Reconciler) consult(ctx context.Context, tenantID string, maxAge time.D
 
 // planSurvey returns a request, the roster that it names, and the coordinators that come before this replica. All
 // replicas put them in the same order, so that they usually ask the same one.
-func (r *Reconciler) planSurvey() (req *peerpb.SurveyRequest, known roster, coordinators []*conn) {
+//
+// In a calm ring each tenant has an order of its own, which spreads the surveys of queries. Otherwise all tenants use
+// the first coordinator, because only its surveys of every second show which replicas a query should do without.
+func (r *Reconciler) planSurvey(tenantID string) (req *peerpb.SurveyRequest, known roster, coordinators []*conn) {
 	now := r.lock()
 	defer r.mu.Unlock()
 	conns := r.connect(now)
-	own, links := rankOf(r.cfg.ID), make([]*link, 0, len(conns))
-	for _, l := range conns {
-		if l.failed.Load() {
+	order := func(rank uint64) uint64 { return rank }
+	if tenantID != "" && r.calm.Load() {
+		order = func(rank uint64) uint64 { return hashOf(rank, rankOf(tenantID)) }
+	}
+	ownRank, links := order(rankOf(r.cfg.ID)), make([]*link, 0, len(conns))
+	for _, to := range conns {
+		if to.failed.Load() {
 			continue
 		}
-		links = append(links, l.link)
-		if l.rank < own && l.link.canCoordinate() {
-			coordinators = append(coordinators, l)
+		links = append(links, to.link)
+		if order(to.rank) < ownRank && to.link.canCoordinate() && !to.suspect.Load() {
+			coordinators = append(coordinators, to)
 		}
 	}
-	slices.SortFunc(coordinators, byRank)
+	slices.SortFunc(coordinators, func(a, b *conn) int { return cmp.Compare(order(a.rank), order(b.rank)) })
 	return r.core.surveyRequest(links, now), r.core.roster, withoutSlowFirst(coordinators, slowLimit(conns))
 }
 
@@ -84,16 +95,34 @@ func (r *Reconciler) askInTurn(
 ) (*peerpb.SurveyResponse, error) {
 	ctx, cancel := context.WithTimeout(ctx, 2*surveyTimeout+digestTimeout)
 	defer cancel()
-	for _, l := range coordinators {
-		began := time.Now()
-		response, err := call(ctx, l, surveyTimeout, r.surveyors.Survey, req)
-		if err == nil {
-			l.noteLatency(time.Since(began) - time.Duration(response.GetTook()))
-			return response, nil
+	for _, to := range coordinators {
+		if to.suspect.Load() { // as found while an earlier one was asked
+			continue
 		}
-		if ctx.Err() != nil {
-			return nil, err
+		response, err := r.ask(ctx, to, req)
+		if err == nil || ctx.Err() != nil {
+			return response, err
 		}
 	}
 	return r.Survey(ctx, req)
+}
+
+// ask calls one coordinator. For a query it gives up as soon as the coordinator seems to hang.
+func (r *Reconciler) ask(ctx context.Context, to *conn, req *peerpb.SurveyRequest) (*peerpb.SurveyResponse, error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	if req.GetTenant() != "" {
+		watch := time.AfterFunc(pingAfter, func() {
+			if r.seemsToHang(ctx, to) {
+				cancel()
+			}
+		})
+		defer watch.Stop()
+	}
+	began := time.Now()
+	response, err := call(ctx, to, surveyTimeout, r.surveyors.Survey, req)
+	if err == nil {
+		to.noteLatency(time.Since(began) - time.Duration(response.GetTook()))
+	}
+	return response, err
 }

@@ -150,25 +150,30 @@ func (r *Reconciler) runSurvey(ctx context.Context, tenantID string, since int64
 	}
 	now := r.lock()
 	// A replica of an earlier release is neither a member nor silent, so the others compare themselves with it.
-	conns := slices.DeleteFunc(r.connect(now), func(l *conn) bool { return l.link.verified != 0 && !l.link.surveys })
+	conns := slices.DeleteFunc(r.connect(now), func(to *conn) bool { return to.link.cursor != 0 && !to.link.process.surveys })
 	r.mu.Unlock()
 	limit := slowLimit(conns)
-	asked := slices.DeleteFunc(slices.Clone(conns), func(l *conn) bool {
-		return l.failed.Load() || (forQuery && l.isSlowerThan(limit))
+	asked := slices.DeleteFunc(slices.Clone(conns), func(to *conn) bool {
+		return to.failed.Load() || (forQuery && to.isSlowerThan(limit))
 	})
 	members := r.collect(ctx, asked, &peerpb.SumsRequest{Role: r.cfg.Role, Tenant: tenantID, Since: since})
+	// A member that still looks for its moves cannot vouch for anything. As a member, it would differ from all others.
+	maps.DeleteFunc(members, func(_ string, m *peerpb.SumsResponse) bool { return m.GetFrom() > m.GetNow() })
 	var silent []string
-	for _, l := range conns {
-		if members[l.link.id] == nil {
-			silent = append(silent, l.link.id)
+	for _, to := range conns {
+		if members[to.link.id] == nil {
+			silent = append(silent, to.link.id)
 		}
+	}
+	if members[r.cfg.ID] == nil {
+		silent = append(silent, r.cfg.ID)
 	}
 	maps.DeleteFunc(members, func(_ string, m *peerpb.SumsResponse) bool {
 		return now.Sub(time.Unix(0, m.GetNow())).Abs() > maxSkew
 	})
 	s := newSurvey(since, leftOut, members, silent)
 	for round := 1; len(s.open) > 0; round++ {
-		asked = slices.DeleteFunc(asked, func(l *conn) bool { return s.members[l.link.id] == nil })
+		asked = slices.DeleteFunc(asked, func(to *conn) bool { return s.members[to.link.id] == nil })
 		req := &peerpb.SumsRequest{Role: r.cfg.Role, Tenant: tenantID, Since: since, Periods: s.open}
 		s.narrow(r.collect(ctx, asked, req))
 		pause := s.pause(r.cfg.Now())
@@ -177,25 +182,50 @@ func (r *Reconciler) runSurvey(ctx context.Context, tenantID string, since int64
 		}
 		time.Sleep(pause)
 	}
+	s.calm = len(s.silent) == 0 && !slices.ContainsFunc(conns, func(to *conn) bool { return to.isSlowerThan(limit) })
 	s.finish()
 	return s
 }
 
-// collect returns the sums of this replica and of the others that respond, by their IDs.
+// collect returns the sums of this replica and of the others that respond, by their IDs. The survey of a query does not
+// wait for a member that takes much longer than most.
 func (r *Reconciler) collect(
 	ctx context.Context, conns []*conn, req *peerpb.SumsRequest,
 ) map[string]*peerpb.SumsResponse {
-	responses := make([]*peerpb.SumsResponse, len(conns)+1)
-	var wg sync.WaitGroup
-	for n, l := range conns {
-		wg.Go(func() { responses[n], _ = timedCall(ctx, l, r.surveyors.Sums, req) }) // an error makes it silent
+	type result struct {
+		from *conn
+		sums *peerpb.SumsResponse // nil after an error, which makes the member silent
 	}
-	responses[len(conns)], _ = r.Sums(ctx, req)
-	wg.Wait()
-	out := make(map[string]*peerpb.SumsResponse, len(responses))
-	for _, response := range responses {
-		if response != nil {
-			out[response.GetMember().GetId()] = response
+	began, results, pending := time.Now(), make(chan result, len(conns)), map[*conn]bool{}
+	for _, to := range conns {
+		pending[to] = true
+		go func() {
+			ctx, cancel := r.detach(ctx, 2*digestTimeout) // the call tells whether a member that was left out has failed
+			defer cancel()
+			sums, _ := timedCall(ctx, to, r.surveyors.Sums, req)
+			results <- result{to, sums}
+		}()
+	}
+	out := make(map[string]*peerpb.SumsResponse, len(conns)+1)
+	if sums, err := r.Sums(ctx, req); err == nil {
+		out[r.cfg.ID] = sums
+	}
+	var overdue <-chan time.Time
+	for len(pending) > 0 {
+		if overdue == nil && req.GetTenant() != "" && 2*len(pending) <= len(conns) {
+			took := time.Since(began)
+			overdue = time.After(max(slowFrom, slowFactor*took) - took)
+		}
+		select {
+		case x := <-results:
+			if delete(pending, x.from); x.sums != nil {
+				out[x.sums.GetMember().GetId()] = x.sums
+			}
+		case <-overdue:
+			for to := range pending {
+				to.suspect.Store(true)
+			}
+			return out
 		}
 	}
 	return out

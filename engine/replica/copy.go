@@ -8,48 +8,65 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/peer/peerpb"
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/engine/recent"
+	"github.com/ringctl/ringctl/internal/clock"
 )
 
 // longCopy is the time after which a copy is not expected to end soon. Few spans can take long too, if they are large
 // or belong to many tenants.
 const longCopy = 250 * time.Millisecond
 
-// isCopying reports whether a query should rather go to another replica than wait for the current exchange.
-func (r *Reconciler) isCopying(l *conn) bool {
-	began := l.copyBegan.Load()
-	return l.copying.Load() || began != nil && r.cfg.Now().Sub(*began) > longCopy
+// transfer copies the spans of one step that are not here.
+type transfer struct {
+	step
+	from *conn
+	task *task // of from, whose turn the caller has
+	// forQuery ends the transfer with errCopying if it has many spans.
+	forQuery bool
+	// isOutdated reports whether the rest of the spans may no longer be needed. It may be nil.
+	isOutdated func() bool
+
+	keys  *peerpb.KeysRequest
+	times *peerpb.Times // of the listed spans; nil if the peer does not tell
+	ahead time.Duration // the peer's clock of this replica's
 }
 
-// copyMissing copies the spans of a tenant that another replica has had since a time and this one has not.
-func (r *Reconciler) copyMissing(
-	ctx context.Context, l *conn, tenantID string, since int64, tokens []ring.TokenRange,
-) error {
-	if len(tokens) == 0 {
+// copy runs a transfer.
+func (r *Reconciler) copy(ctx context.Context, t *transfer) error {
+	if len(t.tokens) == 0 {
 		return nil
 	}
-	defer l.copying.Store(false)
-	req := &peerpb.KeysRequest{Role: r.cfg.Role, Tenant: tenantID, Since: since, Parts: 1, ByContent: r.hasContentKeys()}
-	for _, t := range tokens {
-		req.Tokens = append(req.Tokens, t.First, t.Last)
+	t.ahead = decide(r, func(*core, time.Time) time.Duration { return t.from.link.process.ahead })
+	defer t.task.many.Store(false)
+	defer r.repairs.end(t)
+	req := &peerpb.KeysRequest{
+		Role: r.cfg.Role, Tenant: t.tenant, Since: int64(t.since), Parts: 1, ByContent: r.hasContentKeys(),
 	}
+	for _, tokens := range t.tokens {
+		req.Tokens = append(req.Tokens, tokens.First, tokens.Last)
+	}
+	t.keys = req
 	for req.Part = 0; req.Part < req.Parts; req.Part++ {
-		reply, err := call(ctx, l, copyTimeout, r.peers.Keys, req)
+		reply, err := call(ctx, t.from, copyTimeout, r.peers.Keys, req)
 		if err != nil {
 			return err
 		}
-		if n := reply.GetParts(); n > maxParts {
-			return fmt.Errorf("replica %s has too many spans: %d parts", l.link.id, n)
-		} else if n > req.Parts {
+		switch n := reply.GetParts(); {
+		case n > maxParts:
+			return fmt.Errorf("replica %s has too many spans: %d parts", t.from.link.id, n)
+		case n > req.Parts && t.forQuery:
+			return errCopying
+		case n > req.Parts:
 			req.Part, req.Parts = ^uint64(0), n // the loop starts again at 0
-			l.copying.Store(true)
+			t.task.many.Store(true)
 			continue
 		}
-		req.ByContent = reply.GetByContent()
-		r.noteWaited(l, tenantID, reply.GetWaited())
-		copied, err := r.copyAbsent(ctx, l, req, reply.GetKeys())
+		req.ByContent, t.times = reply.GetByContent(), reply.GetTimes()
+		r.noteWaited(t.tenant, peerTime(reply.GetWaited()), t.ahead)
+		copied, err := r.copyAbsent(ctx, t, reply.GetKeys())
 		if copied > 0 {
-			r.log.InfoContext(ctx, "copied spans that were missing here", "from", l.link.id, "tenant", tenantID, "spans", copied)
+			r.log.InfoContext(ctx, "copied spans that were missing here", "from", t.from.link.id, "tenant", t.tenant,
+				"spans", copied)
 		}
 		if err != nil {
 			return err
@@ -58,17 +75,21 @@ func (r *Reconciler) copyMissing(
 	return nil
 }
 
-// copyAbsent copies those spans of another replica that are not here, and returns how many.
-func (r *Reconciler) copyAbsent(ctx context.Context, l *conn, req *peerpb.KeysRequest, keys []uint64) (int, error) {
-	missing := setOf(keys)
-	if err := r.removeHeld(ctx, l, req, missing); err != nil {
+// copyAbsent copies those of some listed spans that are not here, and returns how many.
+func (r *Reconciler) copyAbsent(ctx context.Context, t *transfer, keys []uint64) (int, error) {
+	missing, began := setOf(keys), r.cfg.Now()
+	if err := r.removeHeld(ctx, t, missing); err != nil {
 		return 0, err
 	}
-	if turn := r.turnFor(req, len(missing)); turn != nil {
-		if turn == r.bulk {
-			l.copying.Store(true)
-		}
-		began := r.cfg.Now()
+	r.repairs.expect(t, len(missing)*int(t.keys.GetParts()-t.keys.GetPart()), began)
+	turn := r.turnFor(t.keys, len(missing))
+	if turn == r.bulk && t.forQuery {
+		return 0, errCopying
+	}
+	if turn == r.bulk {
+		t.task.many.Store(true)
+	}
+	if turn != nil {
 		select {
 		case turn <- struct{}{}:
 			defer func() { <-turn }()
@@ -76,23 +97,25 @@ func (r *Reconciler) copyAbsent(ctx context.Context, l *conn, req *peerpb.KeysRe
 			return 0, errCopying
 		}
 		// The copy that had the turn may have brought the same spans.
-		err := r.keyed(req.GetByContent()).RemoveHeld(ctx, req.GetTenant(), began.Add(-time.Minute), missing)
+		err := r.keyed(t.keys.GetByContent()).RemoveHeld(ctx, t.tenant, began.Add(-settle), missing)
 		if err != nil {
 			return 0, err
 		}
 	}
-	return r.fetch(ctx, l, req, takeFrom(missing, keys))
+	return r.fetch(ctx, t, takeFrom(missing, keys))
 }
+
+// fewSpans is more than a few failed pushes usually have.
+const fewSpans = 256
 
 // turnFor returns the turn that a copy of some spans must take; nil if it needs none. After a change of the owners,
 // every former owner offers the same spans at the same moment, and without turns each of them would send them all.
 // The few spans of a failed push take no turn, so that no query waits behind a replica that hangs.
 func (r *Reconciler) turnFor(req *peerpb.KeysRequest, spans int) chan struct{} {
-	const few = 256
 	switch {
 	case spans > keysPerFetch:
 		return r.bulk
-	case spans > few, spans > 0 && req.GetSince() == 0:
+	case spans > fewSpans, spans > 0 && req.GetSince() == 0:
 		return r.turns[crc32.ChecksumIEEE([]byte(req.GetTenant()))%uint32(len(r.turns))]
 	}
 	return nil
@@ -122,68 +145,93 @@ func takeFrom(set map[uint64]struct{}, keys []uint64) []uint64 {
 // scansPerCopy is about the number of held spans whose keys can be read in the time that copying one span takes.
 const scansPerCopy = 256
 
-// removeHeld removes the keys of the spans that this replica holds, of those that another one has had since a time by its clock.
-// Spans that are on their way here arrive within arrivalWait.
-func (r *Reconciler) removeHeld(ctx context.Context, l *conn, req *peerpb.KeysRequest, keys map[uint64]struct{}) error {
-	since, held := time.Unix(0, req.GetSince()-l.ahead), r.keyed(req.GetByContent())
+// removeHeld removes the keys of the spans that this replica holds, of those that a transfer has listed. Spans that are
+// on their way here arrive within arrivalWait.
+func (r *Reconciler) removeHeld(ctx context.Context, t *transfer, keys map[uint64]struct{}) error {
+	since, held := t.since.here(t.ahead), r.keyed(t.keys.GetByContent())
 	if r.cfg.Now().Sub(since) < 2*settle {
 		for wait := time.Millisecond; wait < arrivalWait; wait *= 2 {
-			if err := held.RemoveHeld(ctx, req.GetTenant(), since.Add(-settle), keys); err != nil || len(keys) == 0 {
+			if err := held.RemoveHeld(ctx, t.tenant, since.Add(-settle), keys); err != nil || len(keys) == 0 {
 				return err
 			}
-			select {
-			case <-ctx.Done():
-				return ctx.Err()
-			case <-time.After(wait):
+			if len(keys) > keysPerFetch { // so many are not just late
+				break
+			}
+			if err := clock.Sleep(ctx, wait); err != nil {
+				return err
 			}
 		}
 	}
+	// Old spans are new to a replica that has just copied them, perhaps from here. Copying them back would make them
+	// new here too, and so on. So their timestamps tell where to look, and not their arrival.
+	if byTime, ok := held.(recent.Keys); ok && t.times != nil {
+		return byTime.RemoveHeldWithin(ctx, t.tenant, t.times.GetStart(), t.times.GetEnd(), keys)
+	}
 	since = since.Add(-time.Minute)
-	if err := held.RemoveHeld(ctx, req.GetTenant(), since, keys); err != nil || since.Unix() <= 0 {
+	if err := held.RemoveHeld(ctx, t.tenant, since, keys); err != nil || since.Unix() <= 0 {
 		return err
 	}
-	// Old spans are new to a replica that has just copied them, perhaps from here. Copying them back would make them
-	// new here too, and so on. A few are copied all the same, because that is cheaper, and still count once.
-	if always := time.Unix(0, 0); r.store.SpansSince(req.GetTenant(), always) < scansPerCopy*len(keys) {
-		return held.RemoveHeld(ctx, req.GetTenant(), always, keys)
+	// An earlier release does not send the timestamps. A few old spans are then copied again, because that is cheaper
+	// than looking for them, and they still count once.
+	if always := time.Unix(0, 0); r.store.SpansSince(t.tenant, always) < scansPerCopy*len(keys) {
+		return held.RemoveHeld(ctx, t.tenant, always, keys)
 	}
 	return nil
 }
 
 // fetch copies spans by their keys and returns how many.
-func (r *Reconciler) fetch(
-	ctx context.Context, l *conn, req *peerpb.KeysRequest, keys []uint64,
-) (copied int, err error) {
+func (r *Reconciler) fetch(ctx context.Context, t *transfer, keys []uint64) (copied int, err error) {
 	missing := len(keys)
 	r.m.missing.Add(float64(missing))
 	defer func() { r.m.missing.Sub(float64(missing)) }()
+	later := missing * int(t.keys.GetParts()-t.keys.GetPart()-1) // about as many in each further part
 	for len(keys) > 0 {
-		batch := keys[:min(len(keys), keysPerFetch)]
-		reply, err := call(ctx, l, copyTimeout, r.peers.Spans, &peerpb.SpansRequest{Role: req.GetRole(), Tenant: req.GetTenant(), Since: req.GetSince(), Keys: batch,
-			ByContent: req.GetByContent()})
+		if t.isOutdated != nil && t.isOutdated() {
+			return copied, errChanged
+		}
+		r.repairs.expect(t, len(keys)+later, r.cfg.Now())
+		batch, began := keys[:min(len(keys), keysPerFetch)], time.Now()
+		left, stored, err := r.fetchBatch(ctx, t, batch)
 		if err != nil {
 			return copied, err
 		}
-		if len(reply.GetOtlp()) == 0 { // now in blocks of the bucket
-			keys = keys[len(batch):]
-			continue
+		copied += stored
+		r.m.repaired.Add(float64(stored))
+		r.repairs.copied(stored, r.cfg.Now())
+		keys = slices.Concat(left, keys[len(batch):])
+		if missing > keysPerFetch && len(keys)+later > 0 && !r.repairs.isUrgent(r.cfg.Now()) {
+			if err := clock.Sleep(ctx, min(time.Since(began), copyTimeout)); err != nil { // see repairs
+				return copied, err
+			}
 		}
-		began := r.cfg.Now()
-		arrivals, err := r.store.Repair(ctx, req.GetTenant(), reply.GetOtlp())
-		if err != nil {
-			return copied, err
-		}
-		r.received(req.GetTenant(), r.cfg.Now(), arrivals, nil)
-		left := setOf(batch)
-		if err := r.keyed(req.GetByContent()).RemoveHeld(ctx, req.GetTenant(), began, left); err != nil {
-			return copied, err
-		}
-		if len(left) == len(batch) {
-			return copied, fmt.Errorf("replica %s sends other spans than requested", l.link.id)
-		}
-		copied += len(batch) - len(left)
-		r.m.repaired.Add(float64(len(batch) - len(left)))
-		keys = slices.Concat(takeFrom(left, batch), keys[len(batch):])
 	}
 	return copied, nil
+}
+
+// fetchBatch copies some spans with one call. It returns the keys for which the response had no room.
+func (r *Reconciler) fetchBatch(ctx context.Context, t *transfer, batch []uint64) (left []uint64, stored int, _ error) {
+	reply, err := call(ctx, t.from, copyTimeout, r.peers.Spans, &peerpb.SpansRequest{
+		Role: r.cfg.Role, Tenant: t.tenant, Since: int64(t.since), Keys: batch, ByContent: t.keys.GetByContent(),
+	})
+	if err != nil || len(reply.GetOtlp()) == 0 { // without spans, they are in blocks of the bucket now
+		return nil, 0, err
+	}
+	began := r.cfg.Now()
+	// A write that its caller gives up may still be stored, and the spans would then be in no digest.
+	storing, cancel := context.WithTimeout(context.WithoutCancel(ctx), copyTimeout)
+	defer cancel()
+	arrivals, err := r.store.Repair(storing, t.tenant, reply.GetOtlp())
+	if err != nil {
+		return nil, 0, err
+	}
+	r.received(t.tenant, r.cfg.Now(), arrivals, nil)
+	absent := setOf(batch)
+	if err := r.keyed(t.keys.GetByContent()).RemoveHeld(ctx, t.tenant, began, absent); err != nil {
+		return nil, 0, err
+	}
+	if len(absent) == len(batch) {
+		return nil, 0, fmt.Errorf("replica %s sends other spans than requested", t.from.link.id)
+	}
+	stored = len(batch) - len(absent)
+	return takeFrom(absent, batch), stored, nil
 }

@@ -137,7 +137,7 @@ func TestAnExchangeOfManyTenantsGivesWayToAQuery(t *testing.T) {
 	g.ahead.Store(int64(2 * settle))
 	l := b.reachable()[0]
 	g.fetching = func() { // a query arrives during the first copy, which is slow
-		l.waiting.Store(1)
+		l.exchanging.waiting.Store(1)
 		g.ahead.Add(int64(2 * longCopy))
 	}
 	err := b.refresh(t.Context(), l, g.now(), settle, "")
@@ -145,7 +145,7 @@ func TestAnExchangeOfManyTenantsGivesWayToAQuery(t *testing.T) {
 		t.Fatalf("got the tenants %v and the error %v, want only the first and %v", got, err, errCopying)
 	}
 	g.fetching = nil
-	l.waiting.Store(0)
+	l.exchanging.waiting.Store(0)
 	err = b.Confirm(t.Context(), "t3", nil)
 	if got := b.store.Tenants(); err != nil || !slices.Equal(got, []string{"t1", "t3"}) {
 		t.Errorf("after a query of t3: got the tenants %v and the error %v, want t1 and t3", got, err)

@@ -1,11 +1,13 @@
 package replica
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/engine/ring"
 )
 
 // Every replica uploads its own copy of a span, so most spans of recent blocks are copies. A query that read them all
@@ -26,43 +28,104 @@ type blockKey struct {
 	id     block.ID
 }
 
-// cover notes blocks as covered, unless the owners have changed since an epoch.
-func (c *core) cover(epoch int64, tenantID string, ids []block.ID, now time.Time) {
-	if epoch == c.epoch {
-		for _, id := range ids {
-			c.covered[blockKey{tenantID, id}] = now
+// coverage says for which queries a block of another replica is covered.
+//
+// Invariant 7: each span of the block whose token is in the scope has been stored here. That follows from invariant 6
+// for a block whose spans were counted before the cursor while nothing was missing or owed, provided that the other
+// replica has offered them for copying all the time. It stays true when the owners change, and after a restart.
+type coverage struct {
+	scope *scope
+	noted time.Time // last
+}
+
+// scope is a set of tokens that many blocks have in common. It does not change.
+type scope struct{ tokens []ring.TokenRange }
+
+// scopes answers for each scope once whether it has some tokens.
+type scopes struct {
+	wanted []ring.TokenRange
+	known  map[*scope]bool
+}
+
+func newScopes(wanted []ring.TokenRange) scopes { return scopes{wanted, map[*scope]bool{}} }
+
+func (s scopes) suffices(x *scope) bool {
+	if x == nil {
+		return false
+	}
+	has, known := s.known[x]
+	if !known {
+		has = includes(x.tokens, s.wanted)
+		s.known[x] = has
+	}
+	return has
+}
+
+// cover notes blocks as covered for the tokens of a share.
+func (c *core) cover(s *share, tenantID string, ids []block.ID, now time.Time) {
+	if len(ids) > 0 {
+		c.coverFor(s.scopeOf(tenantID), tenantID, ids, now)
+	}
+}
+
+// coverFor notes blocks as covered for some tokens. A block keeps an earlier scope that has these tokens.
+func (c *core) coverFor(tokens *scope, tenantID string, ids []block.ID, now time.Time) {
+	earlier := newScopes(tokens.tokens)
+	for _, id := range ids {
+		key := blockKey{tenantID, id}
+		x := coverage{c.covered[key].scope, now}
+		if !earlier.suffices(x.scope) {
+			x.scope = tokens
+		}
+		c.covered[key] = x
+	}
+}
+
+// uncovered returns those of some blocks that are not covered for the wanted tokens.
+func (c *core) uncovered(tenantID string, ids []block.ID, wanted scopes) []block.ID {
+	return slices.DeleteFunc(slices.Clone(ids), func(id block.ID) bool {
+		return wanted.suffices(c.covered[blockKey{tenantID, id}].scope)
+	})
+}
+
+// coverMerged notes that a block is covered as far as all its inputs are, apart from this replica's own ones. A later
+// merge lists the block among its inputs.
+func (c *core) coverMerged(tenantID string, id block.ID, inputs, own []block.ID, now time.Time) {
+	var common *scope
+	for _, input := range inputs {
+		switch x := c.covered[blockKey{tenantID, input}].scope; {
+		case slices.Contains(own, input), x == common:
+		case x == nil: // it has just expired
+			return
+		case common == nil || includes(common.tokens, x.tokens):
+			common = x
+		case !includes(x.tokens, common.tokens):
+			common = &scope{intersect(x.tokens, common.tokens)}
 		}
 	}
+	c.coverFor(cmp.Or(common, c.share.scopeOf(tenantID)), tenantID, []block.ID{id}, now)
 }
 
 // ownInstead returns the recent blocks to read for a confirmed request. In place of a block whose inputs are all
 // covered or this replica's own, it lists the own ones.
 func (r *Reconciler) ownInstead(q *query.Request, isOwn func(block.ID) bool) (read []block.ID) {
-	epoch := decide(r, func(c *core, _ time.Time) int64 { return c.epoch })
-	var spared []block.ID
+	tokens, _ := q.Tokens()
+	wanted := newScopes(requested(tokens))
 	for _, id := range q.RecentBlocks {
-		own := r.uncovered(q.Tenant, q.Inputs[id])
+		r.mu.Lock()
+		own := r.core.uncovered(q.Tenant, q.Inputs[id], wanted)
+		r.mu.Unlock()
 		if len(q.Inputs[id]) == 0 || slices.ContainsFunc(own, func(id block.ID) bool { return !isOwn(id) }) {
 			own = []block.ID{id}
 		} else if !slices.Contains(own, id) {
-			spared = append(spared, id)
+			r.m.spared.Inc()
+			now := r.cfg.Now()
+			r.mu.Lock()
+			r.core.coverMerged(q.Tenant, id, q.Inputs[id], own, now)
+			r.mu.Unlock()
 		}
 		read = append(read, own...)
 	}
-	now := r.lock()
-	r.core.cover(epoch, q.Tenant, spared, now) // a later merge lists them among its inputs
-	r.mu.Unlock()
-	r.m.spared.Add(float64(len(spared)))
 	slices.Sort(read)
 	return slices.Compact(read)
-}
-
-// uncovered returns those of some blocks that are not covered.
-func (r *Reconciler) uncovered(tenantID string, ids []block.ID) []block.ID {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return slices.DeleteFunc(slices.Clone(ids), func(id block.ID) bool {
-		_, ok := r.core.covered[blockKey{tenantID, id}]
-		return ok
-	})
 }

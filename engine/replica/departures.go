@@ -39,7 +39,7 @@ func (c *core) noteDepartures(before *ring.Ring, now time.Time) {
 		}
 		d := departure{id: i.ID, zone: i.Zone, at: now, epoch: c.epoch}
 		if l := c.links[i.ID]; l != nil && before.Config().ReplicationFactor > 2 {
-			d.complete = time.Unix(0, l.complete)
+			d.complete = l.caughtUp.at.time()
 		}
 		// An instance without heartbeats was forgotten by an operator, who has accepted the loss of its spans.
 		stopped := i.ID != c.id && len(i.Tokens) > 0 && i.IsHealthy(ring.Reporting, before.Config().HeartbeatTimeout, now)
@@ -58,7 +58,7 @@ func (c *core) leftWith(i *ring.Instance, before *ring.Ring) (ids []string) {
 	cfg, l, zones := before.Config(), c.links[i.ID], map[string]bool{}
 	for _, d := range c.departures {
 		sameZone := cfg.ZoneAwareness && d.zone != "" && zones[d.zone] // a span has one owner in a zone
-		if !sameZone && !l.isCompleteAfter(d.at, d.epoch) && d.sharedWith(i, cfg) {
+		if !sameZone && !l.isCaughtUpAfter(d.at, d.epoch) && d.sharedWith(i, cfg) {
 			ids, zones[d.zone] = append(ids, d.id), true
 		}
 	}
@@ -113,7 +113,7 @@ func (c *core) soleHolders(now time.Time) map[string]string {
 			continue
 		}
 		for i := range c.others {
-			if !c.links[i.ID].isCompleteAfter(d.at, d.epoch) && d.sharedWith(i, c.placed.ring.Config()) {
+			if !c.links[i.ID].isCaughtUpAfter(d.at, d.epoch) && d.sharedWith(i, c.placed.ring.Config()) {
 				holders[i.ID] = d.id
 			}
 		}
@@ -135,20 +135,20 @@ func (r *Reconciler) checkDepartures(ctx context.Context, tenantID string) error
 	if found, err := r.consult(ctx, tenantID, 0); err == nil && found != nil {
 		maps.DeleteFunc(holders, func(id, _ string) bool { return found.members[id] != nil })
 	}
-	links := r.reachable()
-	responds := make([]bool, len(links))
+	conns := r.reachable()
+	responds := make([]bool, len(conns))
 	var wg sync.WaitGroup
-	for n, l := range links {
-		if holders[l.link.id] != "" && !l.failed.Load() { // the last exchange may be older than its failure
+	for n, to := range conns {
+		if holders[to.link.id] != "" && !to.failed.Load() { // the last exchange may be older than its failure
 			wg.Go(func() {
-				_, err := call(ctx, l, digestTimeout, r.peers.Digest, &peerpb.DigestRequest{Role: r.cfg.Role, Replica: r.cfg.ID})
+				_, err := call(ctx, to, digestTimeout, r.peers.Digest, &peerpb.DigestRequest{Role: r.cfg.Role, Replica: r.cfg.ID})
 				responds[n] = err == nil
 			})
 		}
 	}
 	wg.Wait()
 	for _, id := range slices.Sorted(maps.Keys(holders)) {
-		if n := slices.IndexFunc(links, func(l *conn) bool { return l.link.id == id }); n < 0 || !responds[n] {
+		if n := slices.IndexFunc(conns, func(to *conn) bool { return to.link.id == id }); n < 0 || !responds[n] {
 			return fmt.Errorf("%s cannot be reached, and may be the last one with spans of %s, which has left", id, holders[id])
 		}
 	}

@@ -44,6 +44,7 @@ type digests struct {
 	// moves has the time when each replica was last found to be a new owner of spans here. It is complete since movesFrom.
 	moves     map[string]int64
 	movesFrom int64
+	scan      chan struct{} // is closed when the search for the moves of former placements ends; nil if none runs
 }
 
 // counterpart is another replica. Both replicas of a pair have the same pairSeed for each other.
@@ -241,10 +242,10 @@ func (d *digests) reply(
 }
 
 // differences returns the result of compare for each tenant of a response, which may be nil.
-func (d *digests) differences(replica string, theirs *peerpb.DigestResponse, settle time.Duration) map[string]int64 {
-	out := make(map[string]int64, len(theirs.GetTenants()))
+func (d *digests) differences(replica string, theirs *peerpb.DigestResponse, settle time.Duration) map[string]peerTime {
+	out := make(map[string]peerTime, len(theirs.GetTenants()))
 	for _, t := range theirs.GetTenants() {
-		out[t.GetTenant()] = d.compare(replica, t, theirs.GetByContent(), theirs.GetNow()-int64(settle))
+		out[t.GetTenant()] = peerTime(d.compare(replica, t, theirs.GetByContent(), theirs.GetNow()-int64(settle)))
 	}
 	return out
 }

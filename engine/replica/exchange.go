@@ -16,31 +16,30 @@ type goal struct {
 	since  time.Time     // a comparison after this time need not be repeated
 	settle time.Duration // spans that arrived less long ago are left out
 	tenant string        // whose missing spans are copied; "" for all
+	// forQuery leaves a copy of many spans to the background, because the query would not wait for it.
+	forQuery bool
 }
 
-// exchange brings the spans of another replica here, under one placement. A link has one exchange at a time.
+// exchange brings the latest spans of another replica here, under one placement. A link has one exchange at a time.
 //
-// The order of its steps is compare, list, copy gained, copy missing. The first comparison only sets verified, so the
-// copy of all earlier spans must come after it, or spans that arrive in between would be in neither. synced and
-// complete change only at the end, so that no reader sees a time for which the copying still runs (invariant 6).
+// It compares the digests, and then copies the missing spans of each tenant. The marks of the link change only at the
+// end, so that no reader sees a time for which the copying still runs (invariant 6).
 //
 // If the placement changes meanwhile, the exchange goes on with the one that it began with. What it achieves then
-// counts for that epoch only, and the link remembers the change for the next exchange.
+// counts for that epoch only, and the link's debt has the change.
 type exchange struct {
 	goal
 	link  *link
 	began time.Time
 	// These are the values of the core and of the link when the exchange began.
-	placed        snapshot
-	epoch         int64
-	owned, gained []ring.TokenRange
-	changes       int
-	uncopied      bool
+	share   *share
+	epoch   int64
+	hadDebt bool
 
 	step      step     // to take now
-	queue     []string // the tenants for further steps of this kind
+	queue     []string // the tenants for further steps
 	compared  bool
-	agreedAt  int64     // the time of the response, if both replicas had the same placement
+	agreedAt  peerTime  // the time of the response, if both replicas had the same placement
 	copyBegan time.Time // of the missing spans
 	errs      []error
 	// disagreement records the link's disagreement at the end of the exchange.
@@ -50,11 +49,10 @@ type exchange struct {
 type stepKind int
 
 const (
-	stepCompare     stepKind = iota // send the request, and compare the response with the own digests
-	stepList                        // send the request, whose response lists all tenants
-	stepCopyGained                  // copy the tenant's spans of exchange.tokens
-	stepCopyMissing                 // the same for the spans that the other replica has got since a time
-	stepEnd
+	stepEnd     stepKind = iota
+	stepCompare          // send the request, and compare the response with the own digests
+	stepList             // send the request, whose response lists all tenants
+	stepCopy             // copy the tenant's spans of the tokens that the other replica has got since a time
 )
 
 // step holds the next task for the caller of the core.
@@ -62,7 +60,8 @@ type step struct {
 	kind    stepKind
 	request *peerpb.DigestRequest
 	tenant  string
-	since   int64
+	tokens  []ring.TokenRange
+	since   peerTime
 }
 
 // outcome is the result of a step.
@@ -70,19 +69,8 @@ type outcome struct {
 	err    error
 	digest *peerpb.DigestResponse
 	// differences has the tenants whose digests differ, each with the time from which spans may be missing here.
-	differences map[string]int64
+	differences map[string]peerTime
 	queryWaits  bool // for the end of this exchange
-}
-
-// tokens returns the tokens that the present step copies.
-func (x *exchange) tokens(self string) []ring.TokenRange {
-	switch {
-	case x.placed.shardSize(x.step.tenant) > 0: // the ring does not show which tokens of a shard are new
-		return ownedBy(self, x.placed.of(x.step.tenant))
-	case x.step.kind == stepCopyGained:
-		return x.gained
-	}
-	return x.owned
 }
 
 // err returns why spans of the goal may still be missing.
@@ -90,20 +78,17 @@ func (x *exchange) err() error { return errors.Join(x.errs...) }
 
 // begin starts an exchange.
 func (c *core) begin(l *link, g goal, now time.Time) *exchange {
-	x := &exchange{
-		goal: g, link: l, began: now, placed: c.placed, epoch: c.epoch, owned: c.owned,
-		gained: l.gained, changes: l.changes, uncopied: l.uncopied(),
-	}
+	x := &exchange{goal: g, link: l, began: now, share: c.share, epoch: c.epoch, hadDebt: l.hasDebt()}
 	// A comparison that is dated after now was made while the clock was ahead, and is not a recent one.
-	if l.synced > g.since.UnixNano() && l.synced <= now.UnixNano() && l.syncedEpoch == c.epoch {
-		c.listTenants(x, now)
+	if last := l.compared; last.at > own(g.since) && last.at <= own(now) && last.epoch == c.epoch {
+		c.beginMissing(x, now)
 		return x
 	}
 	req := &peerpb.DigestRequest{
-		Replica: c.id, Since: l.verified, Owners: c.hash, Shards: c.placed.Shards,
+		Replica: c.id, Since: int64(l.cursor), Owners: c.share.owners, Shards: c.placed.Shards,
 		Placement: c.placed.spread().message(), WantsCompleteAge: c.thin.copies > 0,
 	}
-	if _, lacks := l.missing[g.tenant]; !lacks && !x.uncopied { // invariant 7
+	if _, lacks := l.missing[g.tenant]; !lacks && l.cursor != 0 { // invariant 7
 		req.BlocksOf = g.tenant
 	}
 	x.step = step{kind: stepCompare, request: req}
@@ -112,14 +97,11 @@ func (c *core) begin(l *link, g goal, now time.Time) *exchange {
 
 // advance takes the outcome of the present step of an exchange, and sets the next step.
 func (c *core) advance(x *exchange, o outcome, now time.Time) {
-	if o.err != nil && x.step.tenant != "" {
-		o.err = fmt.Errorf("copy spans of tenant %s: %w", x.step.tenant, o.err)
-	}
 	if o.err != nil {
-		x.errs = append(x.errs, o.err)
+		x.errs = append(x.errs, x.step.explain(o.err))
 	}
-	switch kind := x.step.kind; {
-	case kind == stepCopyMissing: // the other tenants are copied even if this one has failed
+	switch {
+	case x.step.kind == stepCopy: // the other tenants are copied even if this one has failed
 		if o.err == nil {
 			delete(x.link.missing, x.step.tenant)
 		}
@@ -128,42 +110,21 @@ func (c *core) advance(x *exchange, o outcome, now time.Time) {
 		if len(x.queue) > 0 && o.queryWaits && now.Sub(x.copyBegan) > longCopy {
 			x.errs, x.queue = append(x.errs, errCopying), nil
 		}
-		c.copyNextMissing(x)
+		c.copyNextMissing(x, now)
 	case o.err != nil:
 		c.end(x, false)
-	case kind == stepCompare:
+	default:
 		c.noteComparison(x, o, now)
-		c.listTenants(x, now)
-	case kind == stepList:
-		for _, t := range o.digest.GetTenants() {
-			x.queue = append(x.queue, t.GetTenant())
-		}
-		c.copyNextGained(x, now)
-	case kind == stepCopyGained:
-		c.copyNextGained(x, now)
-	}
-}
-
-// listTenants begins the copy of the gained tokens, if one is due.
-func (c *core) listTenants(x *exchange, now time.Time) {
-	if !x.uncopied {
 		c.beginMissing(x, now)
-		return
 	}
-	x.step = step{kind: stepList, request: &peerpb.DigestRequest{Replica: c.id}}
 }
 
-func (c *core) copyNextGained(x *exchange, now time.Time) {
-	if len(x.queue) > 0 {
-		x.step, x.queue = step{kind: stepCopyGained, tenant: x.queue[0]}, x.queue[1:]
-		return
+// explain names the tenant in the error of a step.
+func (s *step) explain(err error) error {
+	if s.kind != stepCopy {
+		return err
 	}
-	l := x.link
-	l.copied = x.changes        // not l.changes: a change during the copy needs another one (invariant 2)
-	if l.changes == x.changes { // otherwise tokens may have been lost and gained again
-		l.gained = nil
-	}
-	c.beginMissing(x, now)
+	return fmt.Errorf("copy spans of tenant %s: %w", s.tenant, err)
 }
 
 func (c *core) beginMissing(x *exchange, now time.Time) {
@@ -171,65 +132,69 @@ func (c *core) beginMissing(x *exchange, now time.Time) {
 	x.queue = slices.DeleteFunc(slices.Sorted(maps.Keys(x.link.missing)), func(id string) bool {
 		return x.tenant != "" && id != x.tenant
 	})
-	c.copyNextMissing(x)
+	c.copyNextMissing(x, now)
 }
 
-func (c *core) copyNextMissing(x *exchange) {
+func (c *core) copyNextMissing(x *exchange, now time.Time) {
 	l := x.link
-	if len(x.queue) > 0 {
-		x.step = step{kind: stepCopyMissing, tenant: x.queue[0], since: l.missing[x.queue[0]]}
-		x.queue = x.queue[1:]
+	if len(x.queue) == 0 {
+		l.lacking = len(l.missing) > 0 // of any tenant, also one that this exchange has skipped
+		c.end(x, !l.lacking)
 		return
 	}
-	l.lacking = len(l.missing) > 0 // of any tenant, also one that this exchange has skipped
-	c.end(x, !l.lacking)
+	tenantID := x.queue[0]
+	tokens := x.share.of(tenantID)
+	// The peer lists whole blocks, and after its restart all that it has replayed. So a copy of the latest spans would
+	// move some of an absent instance's share. The backfill that ends the wait begins after this exchange.
+	if x.epoch == c.epoch && !l.debt.takesOld && c.letsWait(l, now) {
+		old := c.owed(l, tenantID).old
+		tokens, l.debt.leftOut = subtract(tokens, old), l.debt.leftOut || len(old) > 0
+	}
+	x.step, x.queue = step{kind: stepCopy, tenant: tenantID, tokens: tokens, since: l.missing[tenantID]}, x.queue[1:]
 }
 
-// end publishes what an exchange has achieved.
+// end publishes what an exchange has achieved. complete says that nothing is missing.
 func (c *core) end(x *exchange, complete bool) {
 	l := x.link
-	if x.compared {
-		l.synced, l.syncedEpoch = x.began.Add(-x.settle).UnixNano(), x.epoch
-	}
-	if complete {
-		l.complete, l.completeEpoch = l.synced, l.syncedEpoch
-	}
-	if complete && x.agreedAt != 0 {
-		l.agreed, l.compared, l.comparedEpoch = max(l.agreed, l.verified), x.agreedAt, x.epoch
-	}
 	x.step, x.disagreement = step{kind: stepEnd}, l.disagreement
+	if x.compared {
+		l.compared = mark{own(x.began.Add(-x.settle)), x.epoch}
+	}
+	owes := x.hadDebt && (x.epoch != c.epoch || l.hasDebt()) // a backfill may have ended meanwhile
+	if complete && !owes {
+		l.caughtUp = l.compared
+	}
+	if complete && x.agreedAt != 0 && (!owes || x.epoch == c.epoch) {
+		l.agreement = agreement{max(l.agreement.until, l.cursor), owes, x.agreedAt, x.epoch}
+	}
 }
 
 // noteComparison notes the tenants of which the other replica has had spans for longer than settle that are not here.
 // For a query, which names its tenant, it also learns which blocks of the other replica are covered.
 func (c *core) noteComparison(x *exchange, o outcome, now time.Time) {
-	l, d := x.link, o.digest
+	l, d, theirNow := x.link, o.digest, peerTime(o.digest.GetNow())
 	x.compared = true
-	c.cover(x.epoch, x.tenant, d.GetBlocks(), now)
-	l.ahead = d.GetNow() - now.UnixNano()
+	if !x.hadDebt { // a backfill that ends during the call may not have copied these blocks
+		c.cover(x.share, x.tenant, d.GetBlocks(), now)
+	}
 	c.notePlacement(x, d, now)
-	if l.disagreement == nil && d.GetShards() == x.placed.Shards {
-		x.agreedAt = d.GetNow()
+	if l.disagreement == nil && d.GetShards() == x.share.shards {
+		x.agreedAt = theirNow
 	}
-	if d.GetStarted() != l.started || d.GetComplete() != l.diskSince {
-		l.agreed = 0
-	}
-	l.surveys, l.diskSince = d.GetSurveys(), d.GetComplete()
-	c.noteLoss(l, d.GetComplete())
-	c.noteRestart(x, d.GetStarted())
-	if l.verified == 0 { // all that came before is copied with the gained ranges
-		l.verified = d.GetNow()
+	c.noteProcess(x, d, now)
+	if l.cursor == 0 { // all that came before is in the debt
+		l.cursor = theirNow
 		return
 	}
-	settled, next := d.GetNow()-int64(x.settle), d.GetNow()
+	settled, next := theirNow.add(-x.settle), theirNow
 	for _, t := range d.GetTenants() {
-		lacks := l.verified // if the digests do not reach back that far, any span since then may be missing
-		if l.verified >= d.GetFrom() {
+		lacks := l.cursor // if the digests do not reach back that far, any span since then may be missing
+		if l.cursor >= peerTime(d.GetFrom()) {
 			lacks = o.differences[t.GetTenant()]
-			// Spans that have not settled were not compared, so verified must stay before them.
+			// Spans that have not settled were not compared, so the cursor must stay before them.
 			for _, first := range t.GetFirst() {
-				if first > settled {
-					next = min(next, first-1)
+				if peerTime(first) > settled {
+					next = min(next, peerTime(first)-1)
 				}
 			}
 			if lacks == 0 {
@@ -240,21 +205,21 @@ func (c *core) noteComparison(x *exchange, o outcome, now time.Time) {
 			l.missing[t.GetTenant()] = lacks
 		}
 	}
-	l.verified = next
+	l.cursor = next
 }
 
 // notePlacement notes how the other replica places spans, and which other placements it has seen in use.
 func (c *core) notePlacement(x *exchange, d *peerpb.DigestResponse, now time.Time) {
-	l, own, theirs := x.link, x.placed.spread(), spreadOf(d.GetPlacement())
+	l, ours, theirs := x.link, x.share.placed.spread(), spreadOf(d.GetPlacement())
 	switch {
-	case own.differs(theirs):
-		l.disagreement = fmt.Errorf("%w: %s", errOwners, own.contrast(c.id, theirs, l.id))
+	case ours.differs(theirs):
+		l.disagreement = fmt.Errorf("%w: %s", errOwners, ours.contrast(c.id, theirs, l.id))
 	case d.GetOwners() != x.step.request.GetOwners():
 		l.disagreement = errOwners
 	default:
 		l.disagreement = nil
 	}
-	if d.GetShards() != 0 && d.GetShards() != x.placed.Shards {
+	if d.GetShards() != 0 && d.GetShards() != x.share.shards {
 		c.disputed = now
 	}
 	c.noteMisplaced(d.GetMisplacedAge(), now)
@@ -287,8 +252,9 @@ func ageOf(at, now time.Time) int64 {
 // describe completes the response to a comparison with what the core knows, and returns the time from which the
 // digests can be compared. That is 0 if the caller places spans differently, because its sums are of other spans then.
 func (c *core) describe(req *peerpb.DigestRequest, d *peerpb.DigestResponse, now time.Time) (since int64) {
-	own := c.placed.spread()
-	d.Owners, d.Shards, d.Placement, d.MisplacedAge = c.hash, c.placed.Shards, own.message(), ageOf(c.misplaced, now)
+	ours := c.placed.spread()
+	d.Owners, d.Shards, d.Placement = c.share.owners, c.placed.Shards, ours.message()
+	d.MisplacedAge = ageOf(c.misplaced, now)
 	if c.thin.copies > 0 && !c.thin.until.IsZero() {
 		d.ThinCopies, d.ThinFor = uint32(c.thin.copies), int64(c.thin.until.Sub(now))
 	}
@@ -296,41 +262,40 @@ func (c *core) describe(req *peerpb.DigestRequest, d *peerpb.DigestResponse, now
 		d.CompleteAge = ageOf(c.completeUntil(now), now)
 	}
 	otherShards := req.GetShards() != 0 && req.GetShards() != c.placed.Shards
-	if req.GetOwners() != c.hash || otherShards || own.differs(spreadOf(req.GetPlacement())) {
+	if req.GetOwners() != c.share.owners || otherShards || ours.differs(spreadOf(req.GetPlacement())) {
 		return 0
 	}
 	return req.GetSince()
 }
 
-// noteRestart begins anew with a replica whose process has started with an earlier clock than its predecessor had.
-// It dates new spans before verified, so only a comparison of all keys finds them. Other restarts need none, which
-// matters in a rollout: a replica does not confirm while it compares many keys.
-func (c *core) noteRestart(x *exchange, started int64) {
-	l := x.link
-	isNew := started != 0 && started != l.started
-	l.started = started
-	if !isNew || started > l.verified+int64(settle) {
-		return
+// noteProcess notes what a response says about the peer's process and disk.
+func (c *core) noteProcess(x *exchange, d *peerpb.DigestResponse, now time.Time) {
+	l, before := x.link, x.link.process
+	p := peerProcess{started: peerTime(d.GetStarted()), diskSince: peerTime(d.GetComplete()), surveys: d.GetSurveys()}
+	p.ahead = time.Duration(d.GetNow() - now.UnixNano())
+	p.keptSince = p.diskSince.here(p.ahead)
+	l.process = p
+	if p.started != before.started || p.diskSince != before.diskSince {
+		l.agreement = agreement{}
 	}
-	l.gained, l.verified = c.owned, 0
-	l.changes++
-	for id := range l.missing {
-		l.missing[id] = 0
+	// An instance that joins with an empty disk has lost no span.
+	if i, ok := c.placed.ring.InstanceByID(l.id); ok && d.GetComplete()/int64(time.Second) > i.RegisteredTimestamp {
+		c.left = later(c.left, p.keptSince)
 	}
-	x.gained, x.uncopied = x.owned, true
-	if x.epoch == c.epoch {
-		x.changes = l.changes
+	if from := l.debt.from; from != nil && !p.continues(from.started, from.cursor) {
+		l.debt.from = nil
+	}
+	// Other restarts need no comparison of all keys, which matters in a rollout.
+	if l.cursor != 0 && p.started != 0 && !p.continues(before.started, l.cursor) {
+		l.clockWentBack(c.share.tokens)
+		x.hadDebt = true
 	}
 }
 
-// noteLoss notes since when another replica has kept its spans, by its clock. One that joins with an empty disk has
-// lost none.
-func (c *core) noteLoss(l *link, complete int64) {
-	l.keptSince = time.Unix(0, complete-l.ahead)
-	i, ok := c.placed.ring.InstanceByID(l.id)
-	if ok && complete/int64(time.Second) > i.RegisteredTimestamp {
-		c.left = later(c.left, l.keptSince)
-	}
+// continues reports whether the process dates all its spans after a cursor from the process that started at a time. It
+// does not if it has started with an earlier clock than its predecessor had.
+func (p *peerProcess) continues(started, cursor peerTime) bool {
+	return p.started != 0 && (p.started == started || p.started > cursor.add(settle))
 }
 
 func later(a, b time.Time) time.Time {

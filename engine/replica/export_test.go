@@ -32,18 +32,25 @@ func (r *Reconciler) Check(ctx context.Context, q *query.Request) (fewest int, s
 	return fewest, soleHolders, missing
 }
 
-// Covered lists the blocks of invariant 7 of [link], with the tokens that this replica owns.
-func (r *Reconciler) Covered(tenantID string) (ids []string, owned []ring.TokenRange) {
+// Covered returns the scope of each covered block, see [coverage].
+func (r *Reconciler) Covered() map[string][]ring.TokenRange {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for key := range r.core.covered {
-		ids = append(ids, key.id)
+	out := map[string][]ring.TokenRange{}
+	for key, x := range r.core.covered {
+		out[key.id] = x.scope.tokens
 	}
-	if len(ids) == 0 {
-		return nil, nil
-	}
-	return ids, ownedBy(r.cfg.ID, r.core.placed.of(tenantID))
+	return out
 }
+
+// SaveProgress is saveProgress.
+func (r *Reconciler) SaveProgress() { r.saveProgress() }
+
+// GivesNoResult is givesNoResult.
+var GivesNoResult = givesNoResult
+
+// Refuse is refuse.
+var Refuse = refuse
 
 // Evaluate is evaluate.
 var Evaluate = evaluate

@@ -65,6 +65,7 @@ type fleetMember struct {
 	released    bool // its next process is an earlier release, which knows no surveys
 	dead        atomic.Bool
 	delay, skew atomic.Int64 // of its responses, and of its clock
+	consulted   atomic.Bool  // for the survey of a query
 }
 
 // withFleet runs a test in virtual time, on replicas that have all compared themselves with each other.
@@ -151,6 +152,9 @@ func (f *fleet) Spans(ctx context.Context, to string, r *peerpb.SpansRequest) (*
 }
 
 func (f *fleet) Survey(ctx context.Context, to string, r *peerpb.SurveyRequest) (*peerpb.SurveyResponse, error) {
+	if r.GetTenant() != "" {
+		f.members[to].consulted.Store(true)
+	}
 	return deliver(ctx, f, to, (*replica.Reconciler).Survey, r)
 }
 
@@ -238,9 +242,9 @@ func (f *fleet) wantNoneMissing(when string) {
 	for _, m := range f.members {
 		for _, x := range m.store.since(time.Time{}) {
 			for _, i := range f.owners(x.span) {
-				keys := map[uint64]struct{}{x.key: {}}
-				_ = f.members[i.ID].store.RemoveHeld(f.t.Context(), simTenant, time.Time{}, keys)
-				missing += len(keys)
+				if !f.members[i.ID].store.has(x.key) {
+					missing++
+				}
 			}
 		}
 	}

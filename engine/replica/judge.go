@@ -27,7 +27,10 @@ var (
 type confirmation struct {
 	tenant string
 	tokens []dedup.TokenRange // nil for all
+	wanted []ring.TokenRange  // the same as a set
 	epoch  int64              // before the first exchange began
+	// mayDecline says that the querier can ask other owners, so that this replica need not copy many spans.
+	mayDecline bool
 	// results has an entry for each healthy replica. It is nil if this one has all spans of the tenant that the
 	// other replica had when the query arrived.
 	results map[string]error
@@ -78,7 +81,7 @@ func (c *core) judge(f *confirmation, now time.Time) error {
 // one member must be equal to this replica. After a replica has left, that holds once this one was equal to each of the
 // others.
 func (c *core) checkQuorums(f *confirmation, equal map[string]bool, now time.Time) error {
-	current, behind := c.placed.of(f.tenant), c.notSyncedSinceLoss(now)
+	current, behind := c.placed.of(f.tenant), c.mayHaveLastCopies(equal, now)
 	for keys, owners := range rangesWith(current, f.tokens) {
 		need := 1 - current.Need(len(owners)) // positive if the unequal owners are a quorum
 		own := false
@@ -115,12 +118,21 @@ func unequal(owners []*ring.Instance, equal map[string]bool) string {
 
 // notSyncedSinceLoss returns the replicas whose spans this one has not copied since a replica left.
 func (c *core) notSyncedSinceLoss(now time.Time) map[string]bool {
-	out := map[string]bool{}
-	if c.left.IsZero() || now.Sub(c.left) > c.blocksAfter {
-		return out
-	}
+	out, losses := map[string]bool{}, c.losses(nil, now)
 	for i := range c.others {
-		out[i.ID] = !c.links[i.ID].isCompleteAfter(c.left, c.leftEpoch)
+		out[i.ID] = c.links[i.ID].isBehind(losses)
+	}
+	return out
+}
+
+// mayHaveLastCopies returns the replicas that may have the last copy of a span which this one lacks, because the other
+// member of its quorum has left. In a rollout that is no replica of the zone that restarts.
+func (c *core) mayHaveLastCopies(equal map[string]bool, now time.Time) map[string]bool {
+	out, losses := map[string]bool{}, c.losses(equal, now)
+	for i := range c.others {
+		out[i.ID] = !equal[i.ID] && slices.ContainsFunc(losses, func(g leaving) bool {
+			return g.mayHaveSharedWith(i, c.placed.ring.Config()) && !c.links[i.ID].isCaughtUpAfter(g.at, g.epoch)
+		})
 	}
 	return out
 }
@@ -131,7 +143,7 @@ func (c *core) checkFormerOwners(equal map[string]bool, now time.Time) error {
 		return nil
 	}
 	for i := range c.others {
-		if l := c.links[i.ID]; !equal[i.ID] && (l == nil || l.copied < l.lastMove) {
+		if l := c.links[i.ID]; !equal[i.ID] && (l == nil || l.debt.paid < l.debt.lastMove) {
 			return fmt.Errorf("%s cannot be reached, and keys have moved since its spans were copied", i.ID)
 		}
 	}

@@ -19,6 +19,7 @@ type keyedSpans interface {
 // have them: a request offers them, and its response confirms them.
 type contentStore interface {
 	Keys(byContent bool) recent.Keys
+	StartTimes(tenantID string, since time.Time) (first, last int64)
 }
 
 func (r *Reconciler) hasContentKeys() bool {

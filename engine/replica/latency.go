@@ -6,6 +6,9 @@ import (
 	"time"
 
 	"google.golang.org/protobuf/proto"
+
+	"github.com/ringctl/ringctl/engine/peer/peerpb"
+	"github.com/ringctl/ringctl/internal/clock"
 )
 
 // A confirmation does without a slow replica if the quorum rules allow that. A replica is slow if its last two
@@ -18,31 +21,81 @@ const (
 
 // timedCall is call for a request that the other replica answers from its digests, so that its duration is telling.
 func timedCall[Request, Reply proto.Message](
-	ctx context.Context, l *conn, f func(context.Context, string, Request) (Reply, error), req Request,
+	ctx context.Context, to *conn, f func(context.Context, string, Request) (Reply, error), req Request,
 ) (Reply, error) {
 	began := time.Now()
-	reply, err := call(ctx, l, digestTimeout, f, req)
+	reply, err := call(ctx, to, digestTimeout, f, req)
 	if err == nil {
-		l.noteLatency(time.Since(began))
+		to.noteLatency(time.Since(began))
 	}
 	return reply, err
 }
 
-func (l *conn) noteLatency(took time.Duration) {
-	l.latency.Store(min(int64(took), l.lastLatency.Swap(int64(took))))
+func (c *conn) noteLatency(took time.Duration) {
+	c.latency.Store(min(int64(took), c.lastLatency.Swap(int64(took))))
 }
 
-func (l *conn) isSlowerThan(limit time.Duration) bool { return time.Duration(l.latency.Load()) > limit }
+func (c *conn) isSlowerThan(limit time.Duration) bool {
+	return c.suspect.Load() || time.Duration(c.latency.Load()) > limit
+}
 
 // slowLimit returns the latency above which one of some replicas is slow.
 func slowLimit(conns []*conn) time.Duration {
-	if !slices.ContainsFunc(conns, func(l *conn) bool { return l.isSlowerThan(slowFrom) }) {
+	if !slices.ContainsFunc(conns, func(to *conn) bool { return to.isSlowerThan(slowFrom) }) {
 		return slowFrom
 	}
 	latencies := make([]time.Duration, len(conns))
-	for n, l := range conns {
-		latencies[n] = time.Duration(l.latency.Load())
+	for n, to := range conns {
+		latencies[n] = time.Duration(to.latency.Load())
 	}
 	slices.Sort(latencies)
 	return max(slowFrom, slowFactor*latencies[(len(latencies)-1)/2])
+}
+
+// pingAfter is the time after which a query wants to know whether its coordinator is busy or hangs.
+const pingAfter = 40 * time.Millisecond
+
+// witnesses is the number of other replicas that seemsToHang calls. One of them may hang too, with its whole zone.
+const witnesses = 3
+
+// seemsToHang reports whether a replica does not respond to a small call, although another one does so quickly. If all
+// are slow, the cause is an overload, and turning to others would make it worse. It returns false when ctx ends.
+func (r *Reconciler) seemsToHang(ctx context.Context, to *conn) bool {
+	r.ping(ctx, to)
+	if clock.Sleep(ctx, pingAfter) != nil || !to.pinged.Load() {
+		return false
+	}
+	others := slices.DeleteFunc(r.reachable(), func(c *conn) bool { return c == to || c.failed.Load() })
+	slices.SortFunc(others, byRank) // the next coordinators, so that the query need not wait for these too
+	others = others[:min(len(others), witnesses)]
+	for _, c := range others {
+		r.ping(ctx, c)
+	}
+	waits := func(c *conn) bool { return c.pinged.Load() }
+	quick := func(c *conn) bool {
+		return !waits(c) && !c.failed.Load() && time.Duration(c.lastLatency.Load()) < slowFrom/slowFactor
+	}
+	if clock.Sleep(ctx, slowFrom-pingAfter) != nil || !waits(to) || !slices.ContainsFunc(others, quick) {
+		return false
+	}
+	for _, c := range append(others, to) {
+		if waits(c) {
+			c.suspect.Store(true)
+		}
+	}
+	return true
+}
+
+// ping starts a small call, unless the last one is still on its way.
+func (r *Reconciler) ping(ctx context.Context, to *conn) {
+	if to.pinged.Swap(true) {
+		return
+	}
+	go func() {
+		defer to.pinged.Store(false)
+		req := &peerpb.DigestRequest{Role: r.cfg.Role, Replica: r.cfg.ID}
+		ctx, cancel := r.detach(ctx, 2*digestTimeout)
+		defer cancel()
+		_, _ = timedCall(ctx, to, r.peers.Digest, req) // the conn has the result
+	}()
 }

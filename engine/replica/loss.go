@@ -50,9 +50,9 @@ func (r *Reconciler) recoveryOf(loss *recent.Loss) recovery {
 	for _, i := range all.Instances() {
 		switch l := r.core.links[i.ID]; {
 		case i.ID == r.cfg.ID:
-		case l == nil || l.complete < r.store.CompleteSince().UnixNano():
+		case l == nil || l.caughtUp.at < own(r.store.CompleteSince()):
 			return recoveryPending
-		case l.keptSince.Before(loss.Written):
+		case l.process.keptSince.Before(loss.Written):
 			result = recoveryDone
 		}
 	}

@@ -1,6 +1,8 @@
 package replica
 
 import (
+	"math"
+
 	"github.com/prometheus/client_golang/prometheus"
 )
 
@@ -14,7 +16,7 @@ type counters struct {
 	comparisons prometheus.Counter
 }
 
-func newMetrics(reg prometheus.Registerer, peersAhead func() float64) *counters {
+func newMetrics(reg prometheus.Registerer, peersAhead func() float64, recovery func() Recovery) *counters {
 	m := &counters{
 		missing: prometheus.NewGauge(prometheus.GaugeOpts{Name: "tempod_replica_missing_spans",
 			Help: "Spans that this replica lacks and is copying from others."}),
@@ -33,8 +35,24 @@ func newMetrics(reg prometheus.Registerer, peersAhead func() float64) *counters 
 	}
 	if reg != nil {
 		reg.MustRegister(m.spared, m.surveys, m.comparisons)
+		registerRecovery(reg, recovery)
 		reg.MustRegister(m.bytes, m.missing, m.repaired, m.unconfirmed, prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "tempod_replica_peers_behind",
 			Help: "Other replicas that may have spans which this one has not copied yet."}, peersAhead))
 	}
 	return m
+}
+
+func registerRecovery(reg prometheus.Registerer, recovery func() Recovery) {
+	gauge := func(name, help string, value func(Recovery) float64) {
+		reg.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: name, Help: help},
+			func() float64 { return value(recovery()) }))
+	}
+	gauge("tempod_replica_recovery_spans", "Estimated spans that this replica has yet to copy in its running repairs.",
+		func(r Recovery) float64 { return float64(r.Spans) })
+	gauge("tempod_replica_recovery_seconds", "Estimated time until these spans are copied; 0 while it is not known.",
+		func(r Recovery) float64 { return math.Ceil(r.Takes.Seconds()) })
+	gauge("tempod_replica_awaited_instances", "Absent instances whose share this replica does not copy yet.",
+		func(r Recovery) float64 { return float64(len(r.Awaits)) })
+	gauge("tempod_replica_awaiting_seconds", "Time until this replica copies the share of the absent instances.",
+		func(r Recovery) float64 { return math.Ceil(r.CopiesIn.Seconds()) })
 }

@@ -1,6 +1,7 @@
 package replica
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -10,9 +11,7 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"google.golang.org/protobuf/proto"
 
-	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/peer"
 	"github.com/ringctl/ringctl/engine/peer/peerpb"
 	"github.com/ringctl/ringctl/engine/query"
@@ -101,38 +100,22 @@ type Reconciler struct {
 	// bulk holds one value while many spans are copied. Several replicas have them, and one transfer is enough.
 	bulk chan struct{}
 	// turns do the same for smaller copies, by the hash of the tenant.
-	turns [32]chan struct{}
+	turns   [32]chan struct{}
+	repairs repairs
+	// life ends with reconcile. It bounds the work that outlasts its caller.
+	life context.Context
+	end  context.CancelFunc
 	// saved is in the store. Only reconcile uses it.
 	saved recent.Placement
 
 	surveyors   surveyors // nil if peers cannot take part in surveys
 	coordinator coordinator
-	summing     chan struct{} // holds one value while Sums runs
+	calm        atomic.Bool // as the last survey of all tenants has found the ring
 
 	mu    sync.Mutex
 	core  *core
 	conns map[string]*conn // one for each link of the core
-}
-
-// conn runs the exchanges with another replica, one at a time.
-type conn struct {
-	link  *link // guarded by Reconciler.mu, apart from its id
-	addr  atomic.Pointer[string]
-	bytes prometheus.Counter
-	busy  chan struct{} // holds one value while an exchange runs
-	// waiting counts the exchanges that wait for busy.
-	waiting atomic.Int32
-	queued  atomic.Bool // reconcile has started an exchange that has not ended
-	rank    uint64      // see rankOf
-	// latency is the shorter one of the last two response times, in ns.
-	latency, lastLatency atomic.Int64
-
-	failed  atomic.Bool // the last call failed
-	copying atomic.Bool // an exchange copies many spans
-	// copyBegan is set while the spans of gained tokens are copied.
-	copyBegan atomic.Pointer[time.Time]
-	// ahead is link.ahead for the holder of busy.
-	ahead int64
+	start startup
 }
 
 // placementStore is a [Store] that keeps a note for the next process.
@@ -147,9 +130,11 @@ func newReconciler(cfg Config, store Store, peers Peers, log *slog.Logger, reg p
 		r.saved = s.LoadPlacement()
 	}
 	r.digests, r.core = newDigests(cfg.ID, cfg.Now), newCore(&cfg, store.CompleteSince(), r.saved)
-	r.m, r.bulk = newMetrics(reg, r.peersAhead), make(chan struct{}, 1)
+	r.m, r.bulk = newMetrics(reg, r.peersAhead, r.Recovery), make(chan struct{}, 1)
 	r.surveyors, _ = peers.(surveyors)
-	r.coordinator.lanes, r.summing = map[string]*lane{}, make(chan struct{}, 1)
+	r.coordinator.lanes = map[string]*lane{}
+	r.life, r.end = context.WithCancel(context.Background())
+	r.loadProgress()
 	for i := range r.turns {
 		r.turns[i] = make(chan struct{}, 1)
 	}
@@ -163,6 +148,17 @@ func (r *Reconciler) lock() (now time.Time) {
 	now = r.cfg.Now()
 	r.core.follow(r.cfg.snapshot(), now)
 	return now
+}
+
+// detach returns a context for work that others wait for too, or whose result serves later calls. It ends after a
+// timeout, or when the replica stops.
+func (r *Reconciler) detach(ctx context.Context, timeout time.Duration) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout)
+	stop := context.AfterFunc(r.life, cancel)
+	return ctx, func() {
+		stop()
+		cancel()
+	}
 }
 
 // decide returns a decision of the core under the present placement.
@@ -202,7 +198,7 @@ func (r *Reconciler) connect(now time.Time) (out []*conn) {
 	for _, l := range r.core.healthy(now) {
 		c := r.conns[l.id]
 		if c == nil || c.link != l {
-			c = &conn{link: l, bytes: r.m.bytes, busy: make(chan struct{}, 1), rank: rankOf(l.id)}
+			c = newConn(l, r.m.bytes)
 			r.conns[l.id] = c
 		}
 		if addr := c.addr.Load(); addr == nil || *addr != l.addr {
@@ -216,85 +212,97 @@ func (r *Reconciler) connect(now time.Time) (out []*conn) {
 	return out
 }
 
-// errCopying says that another replica has more spans than can be copied at once.
-var errCopying error = gap.New(gap.Copying, "there are many")
-
-// acquire waits until no other exchange runs, and takes busy.
-func (l *conn) acquire(ctx context.Context) error {
-	l.waiting.Add(1)
-	defer l.waiting.Add(-1)
-	select {
-	case l.busy <- struct{}{}:
-		return nil
-	case <-ctx.Done():
-		if l.copying.Load() {
-			return errCopying
+// refresh compares digests with another replica, unless that was done since a time, and copies what is missing or owed,
+// of one tenant or of all (""). It leaves out spans younger than settle.
+func (r *Reconciler) refresh(
+	ctx context.Context, to *conn, since time.Time, settle time.Duration, tenant string,
+) error {
+	g := goal{since: since, settle: settle, tenant: tenant}
+	due := decide(r, func(c *core, now time.Time) bool { return c.needsBackfill(to.link, now) })
+	if due && to.backfilling.tryAcquire() {
+		defer to.backfilling.release()
+		if _, err := r.backfill(ctx, to, g, 0); !errors.Is(err, errChanged) { // else the next round goes on
+			return err
 		}
-		return errors.New("an earlier comparison has not ended in time")
+		return nil
 	}
-}
-
-// refresh compares digests with another replica, unless that was done since a time, and copies missing spans, of one
-// tenant or of all (""). It leaves out spans younger than settle. It fails if some of the others are still missing.
-func (r *Reconciler) refresh(ctx context.Context, l *conn, since time.Time, settle time.Duration, tenant string) error {
-	_, err := r.exchange(ctx, l, goal{since, settle, tenant})
+	_, err := r.exchange(ctx, to, g)
 	return err
 }
 
 // exchange takes the steps that the core asks for until the exchange has ended.
-func (r *Reconciler) exchange(ctx context.Context, l *conn, g goal) (*exchange, error) {
-	if err := l.acquire(ctx); err != nil {
+func (r *Reconciler) exchange(ctx context.Context, to *conn, g goal) (*exchange, error) {
+	if err := to.exchanging.acquire(ctx); err != nil {
 		return nil, err
 	}
-	defer func() { <-l.busy }()
-	defer l.copyBegan.Store(nil)
-	x := decide(r, func(c *core, now time.Time) *exchange { return c.begin(l.link, g, now) })
+	defer to.exchanging.release()
+	x := decide(r, func(c *core, now time.Time) *exchange { return c.begin(to.link, g, now) })
 	for x.step.kind != stepEnd {
-		r.takeStep(ctx, l, x)
+		r.takeStep(ctx, to, x)
 	}
 	return x, x.err()
 }
 
-// takeStep does the present step of an exchange, and gives the outcome to the core. The caller holds busy.
-func (r *Reconciler) takeStep(ctx context.Context, l *conn, x *exchange) {
+// takeStep does the present step of an exchange, and gives the outcome to the core.
+func (r *Reconciler) takeStep(ctx context.Context, to *conn, x *exchange) {
 	var o outcome
-	switch s := x.step; s.kind {
-	case stepCompare:
+	if s := x.step; s.kind == stepCompare {
 		r.m.comparisons.Inc()
 		s.request.Role, s.request.ByContent = r.cfg.Role, r.hasContentKeys()
-		o.digest, o.err = timedCall(ctx, l, r.peers.Digest, s.request)
-		o.differences = r.digests.differences(l.link.id, o.digest, x.settle)
-	case stepList:
-		l.copyBegan.Store(new(r.cfg.Now()))
-		s.request.Role = r.cfg.Role
-		o.digest, o.err = call(ctx, l, digestTimeout, r.peers.Digest, s.request)
-	case stepCopyGained:
-		o.err = r.copyMissing(ctx, l, s.tenant, s.since, x.tokens(r.cfg.ID))
-	case stepCopyMissing:
-		l.copyBegan.Store(nil)
-		o.err = r.copyMissing(ctx, l, s.tenant, s.since, x.tokens(r.cfg.ID))
-	case stepEnd:
+		o.digest, o.err = timedCall(ctx, to, r.peers.Digest, s.request)
+		o.differences = r.digests.differences(to.link.id, o.digest, x.settle)
+	} else {
+		o.err = r.copy(ctx, &transfer{step: s, from: to, task: &to.exchanging, forQuery: x.forQuery})
 	}
-	o.queryWaits = l.waiting.Load() > 0
+	o.queryWaits = to.exchanging.waiting.Load() > 0
 	now := r.lock()
 	defer r.mu.Unlock()
 	r.core.advance(x, o, now)
-	l.ahead = l.link.ahead
 }
 
-// call calls another replica and notes whether it can be reached.
-func call[Request, Reply proto.Message](
-	ctx context.Context, l *conn, timeout time.Duration, f func(context.Context, string, Request) (Reply, error),
-	req Request,
-) (Reply, error) {
-	limited, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
-	reply, err := f(peer.To(limited, l.link.id), *l.addr.Load(), req)
-	l.bytes.Add(float64(proto.Size(req) + proto.Size(reply)))
-	if err == nil || ctx.Err() == nil {
-		l.failed.Store(err != nil)
+// backfill runs an exchange, and then pays the debt of the link for the goal's tenant. The copies take at most
+// patience, unless that is 0. The caller has the turn of to.backfilling.
+func (r *Reconciler) backfill(ctx context.Context, to *conn, g goal, patience time.Duration) (*exchange, error) {
+	b := decide(r, func(c *core, now time.Time) *backfill { return c.prepareBackfill(to.link, g.tenant, now) })
+	defer func() {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.core.endBackfill(b)
+	}()
+	x, err := r.exchange(ctx, to, g)
+	if x == nil || (err != nil && (g.forQuery || to.failed.Load())) {
+		return x, err
 	}
-	return reply, err
+	if patience > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, patience)
+		defer cancel()
+	}
+	to.backfilling.copyBegan.Store(new(r.lock()))
+	r.core.beginBackfill(b, x)
+	r.mu.Unlock()
+	for b.step.kind != stepEnd {
+		r.takeBackfillStep(ctx, to, b, g.forQuery)
+	}
+	if b.err != nil && ctx.Err() != nil {
+		return x, errCopying
+	}
+	return x, cmp.Or(b.err, err)
+}
+
+// takeBackfillStep does the present step of a backfill, and gives the outcome to the core.
+func (r *Reconciler) takeBackfillStep(ctx context.Context, to *conn, b *backfill, forQuery bool) {
+	var o outcome
+	if s := b.step; s.kind == stepList {
+		s.request.Role = r.cfg.Role
+		o.digest, o.err = call(ctx, to, digestTimeout, r.peers.Digest, s.request)
+	} else {
+		isOutdated := func() bool { return decide(r, func(*core, time.Time) bool { return b.isOutdated() }) }
+		o.err = r.copy(ctx, &transfer{step: s, from: to, task: &to.backfilling, forQuery: forQuery, isOutdated: isOutdated})
+	}
+	r.lock()
+	defer r.mu.Unlock()
+	r.core.advanceBackfill(b, o)
 }
 
 // received counts spans that a push has stored, and notes by which settings the distributor has placed them. It must

@@ -38,6 +38,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/peer"
 	"github.com/ringctl/ringctl/engine/query"
 	"github.com/ringctl/ringctl/engine/query/executor"
@@ -94,9 +95,9 @@ func (r *Replica) Push(ctx context.Context, tenantID string, otlp []byte, receiv
 // Query evaluates a request over the recent spans, and over the recent blocks that it names.
 func (r *Replica) Query(ctx context.Context, q *query.Request) (*query.Response, error) {
 	missing := r.missing(ctx, q)
-	if q.Confirm && missing != nil {
+	if givesNoResult(q, missing) {
 		response := q.EmptyResponse()
-		response.SetUnconfirmed(missing)
+		refuse(response, missing)
 		return response, ctx.Err()
 	}
 	recentBlocks := q.RecentBlocks
@@ -126,6 +127,21 @@ func (r *Replica) Query(ctx context.Context, q *query.Request) (*query.Response,
 	}
 	response.AddGaps(r.lossGaps(q)...)
 	return response, nil
+}
+
+// givesNoResult reports whether a request is not worth evaluating while spans may be missing. A querier that knows
+// another ring will ask again, unless it has run out of time.
+func givesNoResult(q *query.Request, missing error) bool {
+	why, isGap := errors.AsType[gap.Gap](missing)
+	return missing != nil && (q.Confirm || (q.MayDecline && isGap && why.Code == gap.OtherView))
+}
+
+// refuse records in a response why this replica does not confirm.
+func refuse(response *query.Response, why error) {
+	response.SetUnconfirmed(why)
+	if declined, ok := errors.AsType[declinedError](why); ok {
+		response.Declined = declined.tokens
+	}
 }
 
 // missing returns an error if acknowledged spans may be missing here.
@@ -191,5 +207,6 @@ func (r *Replica) Run(ctx context.Context) error {
 	if r.cfg.FlushOnShutdown || r.FlushRequested() {
 		err = errors.Join(err, r.store.Flush(context.WithoutCancel(ctx)))
 	}
+	r.saveProgress()
 	return errors.Join(err, r.store.Close())
 }

@@ -45,9 +45,14 @@ func (r *Reconciler) Keys(ctx context.Context, req *peerpb.KeysRequest) (*peerpb
 	}
 	wanted := func(id trace.ID) bool { return has(tokens, trace.Token(req.GetTenant(), id)) }
 	keys, err := r.keyed(req.GetByContent()).SpanKeys(ctx, req.GetTenant(), since, wanted, req.GetPart(), req.GetParts())
-	return &peerpb.KeysResponse{
+	reply := &peerpb.KeysResponse{
 		Keys: keys, ByContent: req.GetByContent() && r.hasContentKeys(), Waited: r.waited(req.GetTenant()),
-	}, err
+	}
+	if s, ok := r.store.(contentStore); ok && len(keys) > 0 {
+		reply.Times = new(peerpb.Times)
+		reply.Times.Start, reply.Times.End = s.StartTimes(req.GetTenant(), since)
+	}
+	return reply, err
 }
 
 // Spans implements peer.Reconciler.
@@ -76,12 +81,13 @@ func (r *Reconciler) Status() []PeerStatus {
 	var out []PeerStatus
 	now := r.lock()
 	defer r.mu.Unlock()
-	for _, l := range r.connect(now) {
-		p := PeerStatus{ID: l.link.id, State: "equal", Synced: now.Sub(time.Unix(0, l.link.synced))}
+	for _, to := range r.connect(now) {
+		l := to.link
+		p := PeerStatus{ID: l.id, State: "equal", Synced: now.Sub(l.compared.at.time())}
 		switch {
-		case l.failed.Load():
+		case to.failed.Load():
 			p.State = "unreachable"
-		case l.copying.Load() || l.link.lacking || p.Synced > 4*quietPeriod:
+		case to.exchanging.many.Load(), to.backfilling.isLong(now), l.lacking, p.Synced > 4*quietPeriod:
 			p.State = "copying"
 		}
 		out = append(out, p)

@@ -163,6 +163,13 @@ func total(counts map[trace.ID]int) map[trace.ID]int {
 	return map[trace.ID]int{{}: sum}
 }
 
+// isOldQuerier sometimes makes a request one of an earlier release, which lets no replica decline.
+func (s *sim) isOldQuerier() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.calls.IntN(20) == 0
+}
+
 // simReplicas queries the nodes of a simulated cluster, as Replica.Query does.
 type simReplicas struct{ s *sim }
 
@@ -172,10 +179,13 @@ func (c simReplicas) Query(ctx context.Context, addr string, _ peer.Role, q *que
 	if err != nil {
 		return nil, status.Error(codes.Unavailable, err.Error())
 	}
+	if c.s.isOldQuerier() {
+		q.MayDecline = false
+	}
 	fewest, soleHolders, missing := rec.Check(ctx, q)
-	if missing != nil && q.Confirm {
-		response := new(query.Response)
-		response.SetUnconfirmed(missing)
+	if replica.GivesNoResult(q, missing) {
+		response := q.EmptyResponse()
+		replica.Refuse(response, missing)
 		return response, ctx.Err()
 	}
 	if len(q.ExcludedBlocks) != 1 {

@@ -1,8 +1,11 @@
 package replica_test
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
+	"encoding/hex"
+	"encoding/json"
 	"errors"
 	"sync"
 	"time"
@@ -11,6 +14,7 @@ import (
 	"github.com/ringctl/ringctl/engine/query/querytest"
 	"github.com/ringctl/ringctl/engine/recent"
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/clock"
 )
 
 // span is a simulated span. Its key is also its id.
@@ -28,7 +32,49 @@ type simStore struct {
 
 	complete  time.Time
 	placement recent.Placement
+	progress  json.RawMessage
 	stored    map[uint64]bool // on this disk, at any time
+
+	// Reading a span takes scanTakes, and sending or storing a copy takes copyFactor times as long. The store does one
+	// thing at a time, so work that is too much piles up.
+	scanTakes time.Duration
+	busyUntil time.Time
+	copied    int // spans that were stored as copies
+}
+
+const copyFactor = 50
+
+func (m *simStore) setScanTime(perSpan time.Duration) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.scanTakes = perSpan
+}
+
+// work waits for the turn and the time of a scan and a copy of some spans.
+func (m *simStore) work(ctx context.Context, scanned, copied int) error {
+	m.mu.Lock()
+	wait := max(time.Until(m.busyUntil), 0) + m.scanTakes*time.Duration(scanned+copyFactor*copied)
+	m.busyUntil = time.Now().Add(wait)
+	m.mu.Unlock()
+	if wait == 0 {
+		return nil
+	}
+	return clock.Sleep(ctx, wait)
+}
+
+// LoadProgress implements the method of recent.Store.
+func (m *simStore) LoadProgress() json.RawMessage {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.progress
+}
+
+// SaveProgress implements the method of recent.Store.
+func (m *simStore) SaveProgress(note json.RawMessage) error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.progress = note
+	return nil
 }
 
 type held struct {
@@ -49,6 +95,13 @@ func (m *simStore) add(spans ...span) ([]recent.Arrival, error) {
 		out = append(out, recent.Arrival{Trace: x.id, Keys: x.key, At: time.Now().UnixNano()})
 	}
 	return out, nil
+}
+
+func (m *simStore) has(key uint64) bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	_, ok := m.spans[key]
+	return ok
 }
 
 func (m *simStore) noteCounted(spans []span) {
@@ -95,11 +148,18 @@ func (m *simStore) SavePlacement(p recent.Placement) error {
 }
 
 // Repair implements replica.Store.
-func (m *simStore) Repair(_ context.Context, _ string, otlp []byte) ([]recent.Arrival, error) {
+func (m *simStore) Repair(ctx context.Context, tenantID string, otlp []byte) ([]recent.Arrival, error) {
+	return openStore{m, func() error { return nil }}.Repair(ctx, tenantID, otlp)
+}
+
+func (m *simStore) repair(otlp []byte) ([]recent.Arrival, error) {
 	var spans []span
 	for ; len(otlp) > 0; otlp = otlp[24:] {
 		spans = append(spans, span{trace.ID(otlp[:16]), binary.BigEndian.Uint64(otlp[16:])})
 	}
+	m.mu.Lock()
+	m.copied += len(spans)
+	m.mu.Unlock()
 	defer m.noteCounted(spans)
 	return m.add(spans...)
 }
@@ -112,11 +172,11 @@ type openStore struct {
 }
 
 // Repair implements replica.Store.
-func (o openStore) Repair(ctx context.Context, tenantID string, otlp []byte) ([]recent.Arrival, error) {
-	if err := o.killed(); err != nil {
+func (o openStore) Repair(ctx context.Context, _ string, otlp []byte) ([]recent.Arrival, error) {
+	if err := cmp.Or(o.work(ctx, 0, len(otlp)/24), o.killed()); err != nil {
 		return nil, err
 	}
-	return o.simStore.Repair(ctx, tenantID, otlp)
+	return o.repair(otlp)
 }
 
 // since returns the spans that arrived since a time and that not every querier reads from the bucket.
@@ -137,7 +197,7 @@ func (m *simStore) since(since time.Time) []held {
 func (m *simStore) ComparedBlocks(_ string, before, _ time.Time) (ids []string) {
 	for _, x := range m.since(time.Time{}) {
 		if x.arrived.Before(before) && !x.counted.IsZero() {
-			ids = append(ids, string(binary.BigEndian.AppendUint64(x.id[:], x.key)))
+			ids = append(ids, hex.EncodeToString(binary.BigEndian.AppendUint64(x.id[:], x.key)))
 		}
 	}
 	return ids
@@ -147,18 +207,24 @@ func (m *simStore) ComparedBlocks(_ string, before, _ time.Time) (ids []string) 
 func (m *simStore) SpansSince(_ string, since time.Time) int { return len(m.since(since)) }
 
 // SpanKeys implements replica.Store.
-func (m *simStore) SpanKeys(_ context.Context, _ string, since time.Time, wanted func(trace.ID) bool, part, parts uint64) ([]uint64, error) {
+func (m *simStore) SpanKeys(
+	ctx context.Context, _ string, since time.Time, wanted func(trace.ID) bool, part, parts uint64,
+) ([]uint64, error) {
 	var out []uint64
-	for _, x := range m.since(since) {
+	spans := m.since(since)
+	for _, x := range spans {
 		if wanted(x.id) && x.key%parts == part {
 			out = append(out, x.key)
 		}
 	}
-	return out, nil
+	return out, m.work(ctx, len(spans), 0)
 }
 
 // RemoveHeld implements replica.Store.
-func (m *simStore) RemoveHeld(_ context.Context, _ string, _ time.Time, keys map[uint64]struct{}) error {
+func (m *simStore) RemoveHeld(ctx context.Context, _ string, _ time.Time, keys map[uint64]struct{}) error {
+	if err := m.work(ctx, len(keys), 0); err != nil {
+		return err
+	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for key := range keys {
@@ -170,14 +236,17 @@ func (m *simStore) RemoveHeld(_ context.Context, _ string, _ time.Time, keys map
 }
 
 // SpansWithKeys implements replica.Store.
-func (m *simStore) SpansWithKeys(_ context.Context, _ string, since time.Time, keys map[uint64]struct{}, _ int) ([]byte, error) {
+func (m *simStore) SpansWithKeys(
+	ctx context.Context, _ string, since time.Time, keys map[uint64]struct{}, _ int,
+) ([]byte, error) {
 	var out []byte
-	for _, x := range m.since(since) {
+	spans := m.since(since)
+	for _, x := range spans {
 		if _, ok := keys[x.key]; ok {
 			out = binary.BigEndian.AppendUint64(append(out, x.id[:]...), x.key)
 		}
 	}
-	return out, nil
+	return out, m.work(ctx, len(spans), len(out)/24)
 }
 
 // upload copies what arrived before a time to the bucket, and removes what every querier reads from there.
@@ -216,7 +285,7 @@ func (m *simStore) clear() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.spans, m.complete, m.stored = map[uint64]held{}, time.Now(), map[uint64]bool{}
-	m.placement = recent.Placement{}
+	m.placement, m.progress = recent.Placement{}, nil
 }
 
 func (m *simStore) setFull(full bool) {

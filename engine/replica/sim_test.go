@@ -3,6 +3,7 @@ package replica_test
 import (
 	"context"
 	"encoding/binary"
+	"encoding/hex"
 	"errors"
 	"flag"
 	"fmt"
@@ -89,6 +90,8 @@ type sim struct {
 	cfg      ring.Config // at the start
 	changes  []setting   // that the operator makes
 
+	scanTakes time.Duration // see simStore
+
 	mu             sync.Mutex // guards the rest, and the fields of nodes
 	instances      *ring.Desc // of both roles
 	partitions     *partition.Desc
@@ -102,6 +105,7 @@ type sim struct {
 	sent           map[trace.ID]int         // spans
 	acked          []ack
 	exact, partial int // responses
+	away           int // nodes that have left the ring to restart
 	log            []string
 }
 
@@ -125,7 +129,7 @@ type node struct {
 	stop    context.CancelFunc
 	stopped chan struct{}
 
-	checked map[string]time.Time // the last promise about each peer
+	checked map[string]time.Time // the last promise of each kind about each peer
 }
 
 func newSim(t *testing.T, seed uint64, reconfigured bool) *sim {
@@ -136,6 +140,7 @@ func newSim(t *testing.T, seed uint64, reconfigured bool) *sim {
 		cfg: ring.Config{HeartbeatTimeout: simTimeout, Strategy: ring.ZoneMajority, FollowsFactor: true},
 	}
 	s.cfg.ReplicationFactor, s.cfg.ZoneAwareness = 2+s.rng.IntN(2), s.rng.IntN(2) == 0
+	s.scanTakes = []time.Duration{0, 20 * time.Microsecond, 300 * time.Microsecond}[seed/2%3]
 	s.ctx, s.stop = context.WithCancel(t.Context())
 	ingesters, liveStores := 3+s.rng.IntN(3), 0
 	switch {
@@ -182,6 +187,7 @@ func (s *sim) register(owned int32) *node {
 		checked: map[string]time.Time{},
 	}
 	n.store.clear()
+	n.store.scanTakes = s.scanTakes
 	s.nodes = append(s.nodes, n)
 	s.instances.Instances[n.id] = ring.Instance{ID: n.id, Addr: n.id, Zone: string(rune('a' + no%3)), State: ring.Active, Timestamp: time.Now().Unix(), RegisteredTimestamp: time.Now().Unix(), Tokens: tokens}
 	s.publish(n)
@@ -487,10 +493,10 @@ func (s *sim) checkInvariants() {
 		if !n.up {
 			continue
 		}
-		promises, err := n.rec.CheckInvariants(simTenant)
+		promises, err := n.rec.CheckInvariants(simTenant, s.running)
 		for _, p := range promises {
-			if !n.checked[p.Peer].Equal(p.Before) {
-				n.checked[p.Peer] = p.Before
+			if kind := fmt.Sprint(p.Peer, " ", p.Invariant, len(p.Tokens)); !n.checked[kind].Equal(p.Before) {
+				n.checked[kind] = p.Before
 				err = errors.Join(err, s.checkPromise(n, p))
 			}
 		}
@@ -498,6 +504,14 @@ func (s *sim) checkInvariants() {
 			s.t.Errorf("%s: %s: %v", time.Now().Format("04:05.000"), n.id, err)
 		}
 	}
+}
+
+// running returns the process of a node, or nil.
+func (s *sim) running(id string) *replica.Reconciler {
+	if n := s.nodes[slices.IndexFunc(s.nodes, func(n *node) bool { return n.id == id })]; n.up {
+		return n.rec
+	}
+	return nil
 }
 
 func (s *sim) checkPromise(n *node, p replica.Promise) error {
@@ -509,21 +523,25 @@ func (s *sim) checkPromise(n *node, p replica.Promise) error {
 		}
 		token := trace.Token(simTenant, x.id)
 		if slices.ContainsFunc(p.Tokens, func(r ring.TokenRange) bool { return r.First <= token && token <= r.Last }) {
-			return fmt.Errorf("invariant 6: complete at %s, but lacks a span that %s has had since %s",
-				p.Before.Format("04:05.000"), p.Peer, x.counted.Format("04:05.000"))
+			return fmt.Errorf("invariant %d: it holds until %s, but a span is missing that %s has had since %s",
+				p.Invariant, p.Before.Format("04:05.000"), p.Peer, x.counted.Format("04:05.000"))
 		}
 	}
 	return nil
 }
 
 func (s *sim) checkCovered(n *node) error {
-	ids, owned := n.rec.Covered(simTenant)
-	s.covered = max(s.covered, len(ids))
-	for _, id := range ids {
-		token := trace.Token(simTenant, trace.ID([]byte(id)))
-		if !n.store.stored[binary.BigEndian.Uint64([]byte(id[16:]))] &&
+	scopes := n.rec.Covered()
+	s.covered = max(s.covered, len(scopes))
+	for text, owned := range scopes {
+		id, err := hex.DecodeString(text)
+		if err != nil {
+			return err
+		}
+		token := trace.Token(simTenant, trace.ID(id))
+		if !n.store.stored[binary.BigEndian.Uint64(id[16:])] &&
 			slices.ContainsFunc(owned, func(r ring.TokenRange) bool { return r.First <= token && token <= r.Last }) {
-			return fmt.Errorf("invariant 7: covers a block of trace %s, whose span it has never stored", trace.ID([]byte(id)))
+			return fmt.Errorf("invariant 7: covers a block of trace %s, whose span it has never stored", trace.ID(id))
 		}
 	}
 	return nil
@@ -587,11 +605,16 @@ func (s *sim) maintain(calm bool) {
 // fault breaks or repairs something.
 func (s *sim) fault() {
 	n := s.nodes[s.rng.IntN(len(s.nodes))]
-	switch s.rng.IntN(10) {
+	switch s.rng.IntN(13) {
+	case 10, 11, 12:
+		s.restartOutsideTheRing(n)
 	case 0, 1:
 		s.logf("kill %s", n.id)
+		if n.up && s.rng.IntN(2) == 0 {
+			n.rec.SaveProgress()
+		}
 		n.kill()
-		if s.rng.IntN(3) == 0 && !s.lostDisk && !s.mayHaveSoleCopies() {
+		if s.rng.IntN(3) == 0 && !s.lostDisk && !s.mayHaveSoleCopies() && s.allAreInTheRing() {
 			s.logf("lose the disk of %s", n.id)
 			s.lostDisk = true
 			n.store.clear()
@@ -675,6 +698,48 @@ func (s *sim) restart(n *node) {
 	}
 }
 
+func (s *sim) allAreInTheRing() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.away == 0
+}
+
+// restartOutsideTheRing restarts an ingester as unregister_on_shutdown does. With zones, its whole zone may restart.
+// Some nodes are back before the others copy their shares, and some are not.
+func (s *sim) restartOutsideTheRing(first *node) {
+	if first.isLiveStore() || s.mayHaveSoleCopies() || slices.Contains(s.changes, zoneSetting) || !s.allAreInTheRing() {
+		return
+	}
+	s.mu.Lock()
+	all := s.members(false).Instances
+	s.mu.Unlock()
+	wholeZone := s.cfg.ZoneAwareness && s.rng.IntN(2) == 0
+	for _, n := range s.nodes {
+		entry, ok := all[n.id]
+		if !ok || !n.up || (n != first && (!wholeZone || entry.Zone != all[first.id].Zone)) {
+			continue
+		}
+		s.logf("%s leaves the ring to restart", n.id)
+		n.rec.SaveProgress()
+		n.kill()
+		s.mu.Lock()
+		delete(s.instances.Instances, n.id)
+		s.version++
+		s.away++
+		s.mu.Unlock()
+		after := time.Duration(500+s.rng.IntN(6000)) * time.Millisecond
+		s.wg.Go(func() {
+			time.Sleep(after)
+			s.mu.Lock()
+			entry.Timestamp, entry.RegisteredTimestamp = time.Now().Unix(), time.Now().Unix()
+			s.instances.Instances[n.id] = entry
+			s.away--
+			s.mu.Unlock()
+			s.restart(n)
+		})
+	}
+}
+
 // leave takes a node out of the ring if all are healthy: it takes no more spans and uploads its own, as in a scale-down.
 func (s *sim) leave(n *node) {
 	s.mu.Lock()
@@ -687,7 +752,7 @@ func (s *sim) leave(n *node) {
 		}
 	}
 	// The last copy may be on a dead one.
-	if !n.up || healthy < 5 || len(ingesters) != healthy || s.cfg.ReplicationFactor < 3 {
+	if !n.up || healthy < 5 || len(ingesters) != healthy || s.cfg.ReplicationFactor < 3 || s.away > 0 {
 		return
 	}
 	s.log = append(s.log, time.Now().Format("04:05.000 leave ")+n.id)

@@ -44,16 +44,26 @@ func (m *movingRing) pushTraces(n int) {
 func confirmInSteps(t *testing.T, r *Replica, between func()) error {
 	conns := r.reachable()
 	f, since := &confirmation{tenant: "t", epoch: r.core.epoch, results: map[string]error{}}, time.Now()
-	for _, l := range conns {
+	for _, to := range conns {
 		between()
+		b := decide(r.Reconciler, func(c *core, now time.Time) *backfill { return c.prepareBackfill(to.link, "t", now) })
 		x := decide(r.Reconciler, func(c *core, now time.Time) *exchange {
-			return c.begin(l.link, goal{since: since, tenant: "t"}, now)
+			return c.begin(to.link, goal{since: since, tenant: "t"}, now)
 		})
 		for x.step.kind != stepEnd {
 			between()
-			r.takeStep(t.Context(), l, x)
+			r.takeStep(t.Context(), to, x)
 		}
-		f.results[l.link.id] = errors.Join(x.err(), x.disagreement)
+		between()
+		r.lock()
+		r.core.beginBackfill(b, x)
+		r.mu.Unlock()
+		for b.step.kind != stepEnd {
+			between()
+			r.takeBackfillStep(t.Context(), to, b, false)
+		}
+		r.core.endBackfill(b)
+		f.results[to.link.id] = errors.Join(x.err(), b.err, x.disagreement)
 	}
 	between()
 	return decide(r.Reconciler, func(c *core, now time.Time) error { return c.judge(f, now) })

@@ -20,22 +20,51 @@ import (
 // just after that time on one replica and just before it on another. Both must report it, or it would seem to differ.
 const balanceMargin = time.Second
 
+// scanWait is how long a survey waits for a member that looks for its moves. It is less than slowFrom.
+const scanWait = 50 * time.Millisecond
+
 // Sums returns the part of this replica in a survey.
+//
+// After a change of the placement, the replica must read its trace IDs to find the moves. That may take longer than a
+// survey can wait, so it runs on its own. Until it has ended, the responses are complete from no time on.
 func (r *Reconciler) Sums(ctx context.Context, req *peerpb.SumsRequest) (*peerpb.SumsResponse, error) {
-	// One call at a time, because the first one after a change of the placement finds the moves for all later ones.
-	select {
-	case r.summing <- struct{}{}:
-		defer func() { <-r.summing }()
-	case <-ctx.Done():
-		return nil, ctx.Err()
+	var impatient <-chan time.Time
+	for {
+		out, scan := r.sums(ctx, req)
+		if scan == nil {
+			return out, nil
+		}
+		if impatient == nil {
+			impatient = time.After(scanWait)
+		}
+		select {
+		case <-scan:
+		case <-impatient:
+			out.From = out.GetNow() + 1
+			return out, nil
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		}
 	}
+}
+
+// sums returns a response, and a channel if the response lacks moves until that channel is closed.
+func (r *Reconciler) sums(ctx context.Context, req *peerpb.SumsRequest) (_ *peerpb.SumsResponse, scan <-chan struct{}) {
 	now := r.lock()
 	out, placed := r.core.introduce(now), r.core.placed
 	r.mu.Unlock()
 	out.Member.Started, out.Member.Complete = r.digests.started, r.store.CompleteSince().UnixNano()
-	if former := r.digests.sum(&placed, req, out); len(former) > 0 {
-		ids, err := r.newOwners(context.WithoutCancel(ctx), &placed, former)
-		r.digests.noteMoves(ids, out.GetNow(), err == nil)
+	former, scan := r.digests.sum(&placed, req, out)
+	if at := out.GetNow(); len(former) > 0 {
+		go func() {
+			ctx, cancel := r.detach(ctx, retention)
+			defer cancel()
+			ids, err := r.newOwners(ctx, &placed, former)
+			r.digests.noteMoves(ids, at, err == nil)
+		}()
+	}
+	if scan != nil {
+		return out, scan
 	}
 	r.digests.reportMoves(req.GetSince(), out)
 	if s, ok := r.store.(blockStore); ok && req.GetTenant() != "" && len(req.GetPeriods()) == 0 {
@@ -48,7 +77,7 @@ func (r *Reconciler) Sums(ctx context.Context, req *peerpb.SumsRequest) (*peerpb
 // introduce begins the response to a survey with what the core knows.
 func (c *core) introduce(now time.Time) *peerpb.SumsResponse {
 	return &peerpb.SumsResponse{MisplacedAge: ageOf(c.misplaced, now), Member: &peerpb.Member{
-		Id: c.id, Owners: c.hash, Shards: c.placed.Shards, Placement: c.placed.spread().message(),
+		Id: c.id, Owners: c.share.owners, Shards: c.placed.Shards, Placement: c.placed.spread().message(),
 		Thin: c.thin.copies > 0,
 	}}
 }
@@ -93,6 +122,8 @@ func (d *digests) noteMoves(ids map[string]bool, at int64, known bool) {
 	if !known {
 		d.movesFrom = max(d.movesFrom, at)
 	}
+	close(d.scan)
+	d.scan = nil
 }
 
 // reportMoves adds the moves since a time to a response, and sets the time from which the response is complete.
@@ -105,13 +136,18 @@ func (d *digests) reportMoves(since int64, out *peerpb.SumsResponse) {
 	maps.DeleteFunc(out.GetMoves(), func(_ string, at int64) bool { return at < since })
 }
 
-// sum adds the requested sums to a response. It returns the placements whose moves the caller must find.
-func (d *digests) sum(placed *snapshot, req *peerpb.SumsRequest, out *peerpb.SumsResponse) (former []snapshot) {
+// sum adds the requested sums to a response. It returns the placements whose moves the caller must find and
+// note, and the value of scan.
+func (d *digests) sum(
+	placed *snapshot, req *peerpb.SumsRequest, out *peerpb.SumsResponse,
+) (former []snapshot, scan <-chan struct{}) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	out.Now = d.clock.now()
 	d.follow(placed, out.GetNow())
-	former, d.former = d.former, nil
+	if d.scan == nil && len(d.former) > 0 {
+		former, d.former, d.scan = d.former, nil, make(chan struct{})
+	}
 	var tenants []*tenantDigest
 	if req.GetTenant() == "" {
 		tenants = slices.Collect(maps.Values(d.tenants))
@@ -123,7 +159,7 @@ func (d *digests) sum(placed *snapshot, req *peerpb.SumsRequest, out *peerpb.Sum
 	} else {
 		out.Pairs = d.pairs(tenants, req.GetPeriods())
 	}
-	return former
+	return former, d.scan
 }
 
 // balances combines the fingerprints of each period. A tenant's cell is left out if it is old and has not changed,

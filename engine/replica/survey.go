@@ -26,6 +26,7 @@ type survey struct {
 
 	members map[string]*peerpb.SumsResponse // the first response of each
 	silent  []string
+	calm    bool    // as in [peerpb.SurveyResponse]
 	open    []int64 // the periods whose balance is not zero, ascending
 	// differing has the pairs that have not been seen equal in the open periods, each with the time of its last change.
 	differing map[pair]int64
@@ -164,6 +165,7 @@ func (s *survey) response(req *peerpb.SurveyRequest) *peerpb.SurveyResponse {
 	out := &peerpb.SurveyResponse{
 		Since: s.since, Until: s.until, Earliest: s.earliest, Silent: s.silent, Roster: c.GetRoster(),
 		Differences: maps.Clone(c.GetDifferences()), Blocks: c.GetBlocks(), MisplacedAge: c.GetMisplacedAge(),
+		Calm: s.calm,
 	}
 	if req.GetRoster() != c.GetRoster() {
 		out.Members = c.GetMembers()

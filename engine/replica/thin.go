@@ -84,15 +84,15 @@ func (c *core) allAreCompleteAfter(at, now time.Time) (all bool) {
 // completeUntil returns a time until which this replica has the spans that it owns from all others; zero if it has not
 // copied from each of them in this epoch.
 func (c *core) completeUntil(now time.Time) time.Time {
-	until := now.UnixNano()
+	until := own(now)
 	for i := range c.others {
 		l := c.links[i.ID]
-		if l == nil || l.uncopied() || l.completeEpoch != c.epoch {
+		if l == nil || l.hasDebt() || l.caughtUp.epoch != c.epoch {
 			return time.Time{}
 		}
-		until = min(until, l.complete)
+		until = min(until, l.caughtUp.at)
 	}
-	return time.Unix(0, until)
+	return until.time()
 }
 
 // note returns what the next process must know. A replica that has been alone all the time leaves the last note as it

@@ -3,6 +3,7 @@ package replica
 import (
 	"cmp"
 	"iter"
+	"math"
 	"slices"
 	"sort"
 
@@ -47,10 +48,13 @@ func merge(a, b []ring.TokenRange) []ring.TokenRange {
 func subtract(a, b []ring.TokenRange) []ring.TokenRange {
 	var out []ring.TokenRange
 	for _, t := range a {
+		for len(b) > 0 && b[0].Last < t.First {
+			b = b[1:]
+		}
 		first := uint64(t.First)
 		for _, x := range b {
-			if uint64(x.Last) < first || x.First > t.Last {
-				continue
+			if x.First > t.Last {
+				break
 			}
 			if uint64(x.First) > first {
 				out = append(out, ring.TokenRange{First: uint32(first), Last: x.First - 1})
@@ -62,6 +66,24 @@ func subtract(a, b []ring.TokenRange) []ring.TokenRange {
 		}
 	}
 	return out
+}
+
+// intersect returns the tokens in both sets.
+func intersect(a, b []ring.TokenRange) []ring.TokenRange { return subtract(a, subtract(a, b)) }
+
+// includes reports whether a has all tokens of b.
+func includes(a, b []ring.TokenRange) bool { return len(subtract(b, a)) == 0 }
+
+// requested returns the tokens of a request as a set; nil stands for all tokens.
+func requested(tokens []dedup.TokenRange) []ring.TokenRange {
+	if tokens == nil {
+		return []ring.TokenRange{{Last: math.MaxUint32}}
+	}
+	set := make([]ring.TokenRange, len(tokens))
+	for n, t := range tokens {
+		set[n] = ring.TokenRange(t)
+	}
+	return merge(set, nil)
 }
 
 func has(set []ring.TokenRange, token uint32) bool {

@@ -32,9 +32,9 @@ func (r *Reconciler) waited(tenantID string) int64 {
 }
 
 // noteWaited takes over what waited has returned on another replica, because copies are as old as their originals.
-func (r *Reconciler) noteWaited(l *conn, tenantID string, at int64) {
+func (r *Reconciler) noteWaited(tenantID string, at peerTime, ahead time.Duration) {
 	if s, ok := r.store.(waitingStore); ok && at != 0 {
-		s.NoteWaited(tenantID, time.Unix(0, at-l.ahead))
+		s.NoteWaited(tenantID, at.here(ahead))
 	}
 }
 

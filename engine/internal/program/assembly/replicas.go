@@ -59,6 +59,7 @@ func (e *Engine) openIngester() error {
 	r := e.newReplica(config.TargetIngester, peer.RoleIngester, e.cfg.Ingester.Recent, store,
 		replica.NewPlacement(instance.Ring, nil), func() uint64 { return instance.Ring().OwnersHash() }, nil, nil)
 	e.addReplica(config.TargetIngester, peer.RoleIngester, r, ingester.New(r, instance))
+	e.ready.add("spans of other ingesters", r.CaughtUp)
 	e.handovers = append(e.handovers, e.handOverIngester(instance))
 	e.services = append(e.services, e.flushWhileReadOnly(instance, store))
 	if len(store.Tenants()) > 0 {

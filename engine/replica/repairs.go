@@ -1,0 +1,112 @@
+package replica
+
+import (
+	"maps"
+	"slices"
+	"sync"
+	"time"
+)
+
+// urgentFor is how long large copies run at full speed after a query has had to wait for them. It is longer than the
+// pauses of a waiting query.
+const urgentFor = 5 * time.Second
+
+// repairs follows the transfers of a replica, to pace them and to tell operators what is left. Safe for concurrent use.
+//
+// One large transfer runs at a time, and after each batch it rests for as long as the batch has taken. So it uses at
+// most half of a core on both replicas together, and less of a busy machine's.
+type repairs struct {
+	mu       sync.Mutex
+	expected map[*transfer]int // spans that each transfer has yet to copy
+	began    time.Time         // when expected stopped being empty
+	done     int               // spans copied since then
+	last     time.Time         // of a copied batch
+	urgent   time.Time         // when a query last had to wait
+}
+
+// expect notes about how many spans a transfer has yet to copy.
+func (p *repairs) expect(t *transfer, spans int, now time.Time) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if len(p.expected) == 0 {
+		p.expected, p.began, p.done = map[*transfer]int{}, now, 0
+	}
+	p.expected[t] = spans
+}
+
+func (p *repairs) end(t *transfer) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	delete(p.expected, t)
+}
+
+func (p *repairs) copied(spans int, now time.Time) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.done += spans
+	if spans > fewSpans {
+		p.last = now
+	}
+}
+
+func (p *repairs) hurry(now time.Time) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.urgent = now
+}
+
+func (p *repairs) isUrgent(now time.Time) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return now.Sub(p.urgent).Abs() < urgentFor
+}
+
+func (p *repairs) lastCopy() time.Time {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.last
+}
+
+// left estimates the spans that are yet to be copied, and the time for that, which is 0 if it is not known yet. Each
+// missing span is offered by several peers, and copied from one.
+func (p *repairs) left(offers int, now time.Time) (spans int, takes time.Duration) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	sum := 0
+	for _, n := range p.expected {
+		sum, spans = sum+n, max(spans, n)
+	}
+	spans = max(spans, sum/max(offers, 1))
+	if p.done > 0 {
+		takes = time.Duration(float64(now.Sub(p.began)) * float64(spans) / float64(p.done))
+	}
+	return spans, takes
+}
+
+// Recovery describes the work that a replica has left after a restart or a change of the ring.
+type Recovery struct {
+	Spans int           // about so many are yet to be copied, of those that the replica has found so far
+	Takes time.Duration // about so long; 0 if that is not known yet
+	// Awaits names the absent instances whose share the replica does not copy yet. It begins after CopiesIn.
+	Awaits   []string
+	CopiesIn time.Duration
+}
+
+// Recovery returns the zero value if the replica has nothing to copy but the spans of a few failed pushes.
+func (r *Reconciler) Recovery() (out Recovery) {
+	now := r.lock()
+	defer r.mu.Unlock()
+	c := r.core
+	cfg := c.placed.ring.Config()
+	if spans, takes := r.repairs.left(cfg.ReplicationFactor-1, now); spans > fewSpans {
+		out.Spans, out.Takes = spans, takes
+	}
+	postponed := func(to *conn) bool { return to.link.debt.postponed }
+	if c.awaitsReturn(now) && slices.ContainsFunc(r.connect(now), postponed) {
+		out.Awaits, out.CopiesIn = slices.Sorted(maps.Keys(c.absent)), cfg.HeartbeatTimeout
+		for _, a := range c.absent {
+			out.CopiesIn = min(out.CopiesIn, a.heard.Add(cfg.HeartbeatTimeout).Sub(now))
+		}
+	}
+	return out
+}
