@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/humanize"
 	"github.com/ringctl/ringctl/tui/viewmodel"
@@ -40,15 +41,22 @@ func replicationLines(t *widget.Theme, s *viewmodel.Scene, ring *model.Ring, pic
 func copyingText(s *viewmodel.Scene, ring *model.Ring, instances ...model.Instance) string {
 	var lacking, comparing []string
 	var missing int64
+	var longest client.ReplicaStatus
 	for i := range instances {
 		in := &instances[i]
-		if n := s.Details.Replica(ring, in).Missing; n > 0 {
+		status := s.Details.Replica(ring, in)
+		if status.SecondsLeft > longest.SecondsLeft {
+			longest = status
+		}
+		if n := status.SpansLeft(); n > 0 {
 			lacking, missing = append(lacking, in.ID), missing+n
 		} else if len(ring.CopyingFrom(in)) > 0 {
 			comparing = append(comparing, in.ID)
 		}
 	}
 	switch {
+	case missing > 0 && longest.SecondsLeft > 0:
+		return count(int(missing), "span") + " left to copy to " + humanize.List(lacking, 2) + ", " + longest.TimeLeft()
 	case missing > 0:
 		return count(int(missing), "span") + " left to copy to " + humanize.List(lacking, 2)
 	case len(comparing) > 0:

@@ -21,10 +21,12 @@ func newReplicasCommand(f *factory) *cobra.Command {
 		Short: "Show which replicas of recent spans lag, and the spans being repaired",
 		Long: `Show how complete the recent spans of each ingester and live-store are. Replicas copy spans that they have missed from others.
 
+  STATE        complete, copying, behind, or waiting for an absent instance before it copies that instance's share
   BEHIND       other replicas that may have spans which this one lacks
-  MISSING      spans that it lacks and is copying now
+  MISSING      spans that it has yet to copy; an estimate during a large copy
   REPAIRED     spans that it has copied since its start
   UNCONFIRMED  queries that it left to other replicas, because it could not confirm that it has every span
+  TIME LEFT    how long it will copy, or when it stops waiting
 
 ringctl finds the replicas in their rings and reads the metrics of each replica at its address and --http-port. With
 --http, it reads the metrics at the given URLs instead.`,

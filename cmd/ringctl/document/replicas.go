@@ -9,17 +9,21 @@ import (
 func Replicas(replicas []client.ReplicaStatus) *render.Document {
 	t := &render.Table{Columns: []render.Column{{Title: "COMPONENT"}, {Title: "SERVER"}, {Title: "STATE"}, {Title: "BEHIND", Right: true},
 		{Title: "MISSING", Right: true}, {Title: "REPAIRED", Right: true}, {Title: "UNCONFIRMED", Right: true}}}
+	t.Columns = append(t.Columns, render.Column{Title: "TIME LEFT"})
 	d := &render.Document{Kind: "ReplicaStatusList", Data: replicas, Table: t}
 	for _, r := range replicas {
 		d.Names = append(d.Names, r.Server)
 		state := render.Cell{Text: "complete"}
 		switch {
-		case r.Missing > 0:
+		case r.SpansLeft() > 0:
 			state = render.Cell{Text: "copying", Tone: render.Bad}
 		case r.Behind > 0:
 			state = render.Cell{Text: "behind", Tone: render.Bad}
+		case r.Awaited > 0:
+			state = render.Cell{Text: "waiting"}
 		}
-		t.Add(r.Component, r.Server, state, countCell(r.Behind), countCell(r.Missing), r.Repaired, r.Unconfirmed)
+		t.Add(r.Component, r.Server, state, countCell(r.Behind), countCell(r.SpansLeft()), r.Repaired, r.Unconfirmed,
+			r.TimeLeft())
 	}
 	return d
 }
