@@ -84,6 +84,7 @@ bench: build ## measure ingest and queries end to end with SPANS spans (default 
 	$(if $(SHAPES),,$(GO) run ./bench/e2e -tempod $(BIN)/tempod -busy one,three -together -duration 90s -tempo '$(TEMPO)')
 	$(if $(SHAPES),,$(GO) run ./bench/e2e -tempod $(BIN)/tempod -spans $(SPANS) -hours 24 -tempo '$(TEMPO)')
 	$(if $(SHAPES),,$(GO) run ./bench/e2e -tempod $(BIN)/tempod -growth '$(GROWTH)' -tempo2 '$(TEMPO2)')
+	$(if $(SHAPES),,$(GO) run ./bench/e2e -tempod $(BIN)/tempod -restart 6 -phase 2m)
 
 bench-go: ## run the benchmarks of all packages once
 	$(GO) test -run '^$$' -bench . -benchtime 200ms ./...

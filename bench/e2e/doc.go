@@ -16,6 +16,10 @@
 // With -growth, clusters of several sizes get the same small load. The traffic is all that crosses the loopback device,
 // so run it on a quiet machine or in a network namespace. The run fails unless the final count is exact.
 //
+// With -restart, clusters get spans at -rate, and a search and a count every second. Three replicas restart in turn,
+// and then a whole zone. Each step lasts until ten queries of each kind in a row are complete and quick. The run fails
+// if a count is wrong, or if a step does not end within ten minutes.
+//
 // With -hours, three replicas store a load of that many hours, and new processes draw charts of it with and without
 // summaries. The run fails unless both agree, and each step counts the spans that were sent.
 //

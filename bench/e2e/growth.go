@@ -35,8 +35,9 @@ type growthConfig struct {
 func (g *growthConfig) register(f *flag.FlagSet) {
 	f.StringVar(&g.clusters, "growth", "",
 		"measure only what these `CLUSTERS` cost with the same load, such as 6,48,48:partitions,48:tempo2,6:queriers=10")
-	f.StringVar(&g.tempo2, "tempo2", "", "with -growth, the absolute `PATH` of Tempo 2")
-	f.DurationVar(&g.phase, "phase", 20*time.Second, "with -growth, the length of the warm-up and of each phase")
+	f.StringVar(&g.tempo2, "tempo2", "", "with -growth or -restart, the absolute `PATH` of Tempo 2")
+	f.DurationVar(&g.phase, "phase", 20*time.Second,
+		"with -growth, the length of the warm-up and of each phase; with -restart, of the warm-up")
 }
 
 const growthHeader = "| cluster | idle: CPU ms/s | kB/s | bucket requests/min " +

@@ -137,11 +137,15 @@ func (g growthCluster) startTempo2(ctx context.Context, c config, s *server, sto
 		text := fmt.Appendf([]byte(unlimited), tempo2Settings, target, p.id, zone,
 			port(n, 0), port(n, 1), port(n, 2), port(n, 3), port(0, 2), port(len(targets)-1, 1))
 		text = fmt.Appendf(text, tempoBucket, storeBucket, store.Listener.Addr())
-		p.cmd = exec.CommandContext(ctx, c.growth.tempo2, "-config.file=tempo.yaml")
-		p.cmd.Dir, p.cmd.Stderr = filepath.Join(c.dir, "data", p.id), &s.log
-		err := errors.Join(os.MkdirAll(p.cmd.Dir, 0o700), os.WriteFile(filepath.Join(p.cmd.Dir, "tempo.yaml"), text, 0o600))
+		dir := filepath.Join(c.dir, "data", p.id)
+		p.again = func(ctx context.Context) (*process, error) {
+			p.cmd = exec.CommandContext(ctx, c.growth.tempo2, "-config.file=tempo.yaml")
+			p.cmd.Dir, p.cmd.Stderr = dir, &s.log
+			return p, p.cmd.Start()
+		}
+		err := errors.Join(os.MkdirAll(dir, 0o700), os.WriteFile(filepath.Join(dir, "tempo.yaml"), text, 0o600))
 		if err == nil {
-			err = p.cmd.Start()
+			_, err = p.again(ctx)
 		}
 		if err != nil {
 			return fmt.Errorf("start Tempo 2: %w", err)

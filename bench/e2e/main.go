@@ -41,6 +41,7 @@ type config struct {
 	faults    int    // queries on a faulty store
 	hours     int    // over which to spread the spans, to measure long ranges instead
 	vary      string // with hours: what the load has many of
+	restarts  string // the clusters whose restarts to measure instead
 	busy      busyConfig
 	growth    growthConfig
 }
@@ -70,6 +71,8 @@ func main() {
 		"with -shapes, run tempod without merges and with a cache of 64 MiB, so that loads of all sizes do the same work")
 	flag.IntVar(&c.hours, "hours", 0, "measure only long ranges, with the spans spread over `N` hours")
 	flag.StringVar(&c.vary, "vary", "", "with -hours: names puts IDs into span names, services makes about 500")
+	flag.StringVar(&c.restarts, "restart", "",
+		"measure only restarts of these `CLUSTERS` under load; they are written as for -growth")
 	c.busy.register(flag.CommandLine)
 	c.growth.register(flag.CommandLine)
 	flag.Parse()
@@ -103,6 +106,9 @@ func run(ctx context.Context, c config, out, progress io.Writer) (err error) {
 	}
 	if c.growth.clusters != "" {
 		return measureGrowth(ctx, c, out)
+	}
+	if c.restarts != "" {
+		return measureRestarts(ctx, c, out)
 	}
 	if c.hours > 0 {
 		return measureDay(ctx, c, out, progress)

@@ -24,6 +24,8 @@ type process struct {
 	cmd    *exec.Cmd
 	stdin  io.Closer
 	addr   map[string]string // by the names in the log line of the start
+	// again starts the next process of the same instance. It is nil unless the process is a part of a cluster.
+	again func(context.Context) (*process, error)
 }
 
 // startProcess runs one target of tempod on free ports.
@@ -58,6 +60,22 @@ func startProcess(ctx context.Context, c config, target string, log io.Writer, a
 
 // stop terminates the process and waits for it.
 func (p *process) stop() error { return errors.Join(p.stdin.Close(), p.cmd.Wait()) }
+
+// restart stops the process as Kubernetes does, and starts it again. It returns the CPU time of the old process.
+func (p *process) restart(ctx context.Context) (time.Duration, error) {
+	if err := p.cmd.Process.Signal(unix.SIGTERM); err != nil {
+		return 0, err
+	}
+	grace := time.AfterFunc(30*time.Second, func() { _ = p.cmd.Process.Kill() })
+	_ = p.cmd.Wait() // a process that was killed starts again too
+	grace.Stop()
+	cpu := p.cmd.ProcessState.UserTime() + p.cmd.ProcessState.SystemTime()
+	next, err := p.again(ctx)
+	if err == nil {
+		p.cmd, p.stdin, p.addr = next.cmd, next.stdin, next.addr
+	}
+	return cpu, err
+}
 
 // kill ends the process at once, unless it has ended.
 func (p *process) kill() {

@@ -117,11 +117,13 @@ func (s *server) startTargets(ctx context.Context, c config, targets []string) e
 		if i > 0 {
 			args = append(args, "--memberlist.join", s.processes[0].addr["gossip"])
 		}
-		p, err := startProcess(ctx, c, target, &s.log, args...)
+		own := c // the next turn changes c
+		start := func(ctx context.Context) (*process, error) { return startProcess(ctx, own, target, &s.log, args...) }
+		p, err := start(ctx)
 		if err != nil {
 			return err
 		}
-		p.id, s.processes = id, append(s.processes, p)
+		p.id, p.again, s.processes = id, start, append(s.processes, p)
 	}
 	s.addr = maps.Clone(s.processes[0].addr)
 	for _, p := range s.processes {
