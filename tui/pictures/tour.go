@@ -26,7 +26,7 @@ func (s *studio) trouble(ctx context.Context) error {
 	kill := func(ctx context.Context) error { return s.signal(ctx, "ingester-b-1", syscall.SIGKILL) }
 	return s.record(ctx, []step{
 		{await: []string{"writes and queries work", "ingester 9/9", "all 19 views agree"}, story: true},
-		{do: kill, await: []string{"▸ ▲ WARNING ingester", "ingester-b-1 in gossip: "}, name: "overview",
+		{do: kill, await: []string{"▸ ▲ WARNING ingester", " dead"}, name: "overview",
 			title: "Overview: one ingester does not answer", story: true},
 		{keys: []string{"2", "j", "j", "j", "j"}, await: []string{"▸✗ ingester-b-1", "✗ unhealthy"}, name: "ring",
 			title: "Ring: one track for each copy", story: true},

@@ -52,7 +52,7 @@ func (o *Overview) View(c widget.Canvas, env Env) {
 }
 
 // overviewWidth is the width that the tables keep beside the circle.
-const overviewWidth = 86
+const overviewWidth = 82
 
 // picture returns the picture of the selected ring, or else of the most important ring that has one; nil if none has.
 func (o *Overview) picture(t *widget.Theme) (pic *picture, title, remark string) {

@@ -177,7 +177,7 @@ func factLines(t *widget.Theme, w int, facts ...tracks.Fact) (out []line) {
 // legend names the tracks of the circle, and explains its rim and its highlight.
 func (p *picture) legend(w int) (out []line) {
 	t := p.theme
-	items := []line{{{Style: t.Dim, Text: "from the outside in:"}}}
+	items := []line{{{Style: t.Dim, Text: "from outside:"}}}
 	for track, name := range p.Tracks {
 		items = append(items, line{{Style: p.trackStyle(track), Text: name}})
 	}
