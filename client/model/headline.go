@@ -81,6 +81,7 @@ func HeadlineOf(views ...*Snapshot) Headline {
 		h.addComponent(&s.Components[i])
 	}
 	h.addCluster(s)
+	h.addChecks(s)
 	h.addTraffic(s)
 	h.addLimits(s)
 	h.addEnds(s)
@@ -244,6 +245,24 @@ func (h *Headline) addCluster(s *Snapshot) {
 			h.set(requests, Unserved)
 		}
 	}
+}
+
+// addChecks withholds "work" while no process knows the result of its check. Failed checks are a part of the traffic.
+func (h *Headline) addChecks(s *Snapshot) {
+	kinds := map[ringapi.Requests]product.Requests{
+		ringapi.RequestsWrites: product.Writes, ringapi.RequestsQueries: product.Queries,
+	}
+	var unknown, known product.Requests
+	for _, p := range s.Probes().Processes {
+		for i := 0; p.Report != nil && i < len(p.Report.Checks); i++ {
+			if c := p.Report.Checks[i]; c.State == ringapi.CheckUnknown {
+				unknown |= kinds[c.Requests]
+			} else {
+				known |= kinds[c.Requests]
+			}
+		}
+	}
+	h.set(unknown&^known, Unconfirmed)
 }
 
 // addTraffic adds the failures of real requests, which outrank all that rings and components claim. Where these claim

@@ -27,6 +27,9 @@ func fails(o ringapi.Outcomes, oneIn int) bool {
 
 func describeOutcomes(o ringapi.Outcomes, what string, from *Process) string {
 	text := fmt.Sprintf("%d of the last %d %s of %s failed", o.Failed, o.Total, what, from.DisplayName())
+	if o.Check {
+		text = fmt.Sprintf("the %s of %s fail in its check", what, from.DisplayName())
+	}
 	if o.Error != "" {
 		text += ": " + Printable(o.Error)
 	}

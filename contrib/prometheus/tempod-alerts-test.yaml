@@ -17,6 +17,20 @@ tests:
               runbook_url: https://github.com/ringctl/ringctl/blob/main/docs/operations.md#tempodreplicasdiffer
               summary: "2 replicas of an ingester may have spans that it lacks"
               description: "Metrics queries use other replicas, or return partial results. `ringctl replicas` names them; the log tells why spans cannot be copied."
+  - name: a distributor cannot serve for long, and a query-frontend only during a restart
+    interval: 30s
+    input_series:
+      - {series: 'tempod_check_failing{requests="writes",instance="a"}', values: '0x4 1x30'}
+      - {series: 'tempod_check_failing{requests="queries",instance="a"}', values: '0x12 1x2 0x30'}
+    alert_rule_test:
+      - eval_time: 7m30s
+        alertname: TempodCannotServe
+        exp_alerts:
+          - exp_labels: {severity: critical, requests: writes}
+            exp_annotations:
+              runbook_url: https://github.com/ringctl/ringctl/blob/main/docs/operations.md#tempodcannotserve
+              summary: "A process could not serve writes now"
+              description: "Its own check fails, and no other process is known to do better. Run `ringctl doctor`."
   - name: one disk fills within two days, another one in months
     interval: 30s
     input_series:

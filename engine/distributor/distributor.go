@@ -19,6 +19,7 @@ import (
 	"log/slog"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -30,6 +31,7 @@ import (
 	"github.com/ringctl/ringctl/engine/partition"
 	"github.com/ringctl/ringctl/engine/peer"
 	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/engine/ringapi"
 	"github.com/ringctl/ringctl/engine/tenant"
 	"github.com/ringctl/ringctl/engine/trace"
 )
@@ -119,6 +121,9 @@ type Distributor struct {
 	metrics    metrics
 	outcomes   outcomes.Recorder[callee]
 	admissions admissions
+
+	contacts    contacts
+	failedPaths atomic.Pointer[[]ringapi.Outcomes] // in the last check
 
 	truncations oncelog.Filter // by tenant and attribute
 }

@@ -25,6 +25,7 @@ func (d *Distributor) push(ctx context.Context, p *placement, to *ring.Instance,
 	if code := status.Code(err); code != codes.ResourceExhausted && code != codes.Canceled &&
 		peer.RefusedTraces(err) == nil {
 		d.outcomes.Record(callee{p.ring, to.ID}, err, d.deps.Now)
+		d.contacts.note(callee{p.ring, to.ID}, err, p.received)
 	}
 	return err
 }
@@ -34,12 +35,16 @@ func (d *Distributor) recordExport(path Path, err error) {
 	if errors.Is(err, context.Canceled) {
 		return
 	}
-	through := callee{ring: "live-store"}
-	if path != Partitions && path != Kafka {
-		through.ring = "ingester"
-	}
-	d.outcomes.Record(through, err, d.deps.Now)
+	d.outcomes.Record(callee{ring: ringOf(path)}, err, d.deps.Now)
 	d.outcomes.Record(callee{}, err, d.deps.Now)
+}
+
+// ringOf returns the name of the ring whose instances have the spans of a write path.
+func ringOf(path Path) string {
+	if path == Partitions || path == Kafka {
+		return "live-store"
+	}
+	return "ingester"
 }
 
 // Failures returns the exports and the pushes to replicas that have failed in the last seconds; nil if there are none.
@@ -81,6 +86,10 @@ func publicError(err error) string {
 	switch st, isCall := status.FromError(err); {
 	case errors.Is(err, errNoRing), errors.Is(err, ring.ErrEmptyRing):
 		return "the ring is empty"
+	case errors.Is(err, partition.ErrNoActivePartition):
+		return "no partition is ACTIVE"
+	case errors.Is(err, errNoLeader):
+		return errNoLeader.Error()
 	case st.Code() == codes.ResourceExhausted:
 		return "it has no room in memory or on its disk"
 	case isCall:

@@ -32,7 +32,7 @@ var brokenLinks = []brokenLink{
 	{"network to one replica", blockGRPC("ingester-a"), "", model.Warning,
 		"", "TempodReplicaFails RingQuorumThin"},
 	{"network to two replicas", blockGRPC("ingester-a", "ingester-b"), "writes queries", model.Critical,
-		"writes-failing", "TempodWritesFail TempodQueriesFail ClusterRequestsFailing"},
+		"writes-failing", "TempodWritesFail TempodQueriesFail TempodCannotServe ClusterRequestsFailing"},
 	{"uploads", deny("ingester", putBlock), "uploads", model.Critical,
 		"uploads-stalled", "TempodUploadsStalled RingFinding"},
 	{"listing", deny("", listObjects), "queries uploads", model.Critical, // an upload lists the deletions first

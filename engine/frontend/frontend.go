@@ -105,7 +105,7 @@ type Frontend struct {
 	runner      JobRunner
 	load        querierLoad
 	outstanding outstanding
-	outcomes    outcomes.Recorder[struct{}]
+	outcomes    outcomes.Recorder[bool] // by whether they are metrics queries
 	now         func() time.Time
 	log         *slog.Logger
 	metrics     frontendMetrics

@@ -12,7 +12,7 @@ import (
 func TestOnlyFaultsOfTheClusterAreReported(t *testing.T) {
 	for code, reported := range map[codes.Code]bool{
 		codes.Unavailable: true, codes.Internal: true,
-		codes.InvalidArgument: false, codes.ResourceExhausted: false, codes.DeadlineExceeded: false,
+		codes.InvalidArgument: false, codes.ResourceExhausted: false, codes.DeadlineExceeded: true,
 	} {
 		f, routes := frontendOf(respond(nil, status.Error(code, "a block of secret-tenant")), Config{}), http.NewServeMux()
 		f.Routes(routes)

@@ -43,7 +43,7 @@ func (f *Frontend) serve(ctx context.Context, op, orgID string, handle func(*ses
 	ctx, cancel := context.WithTimeout(ctx, f.cfg.Timeout)
 	defer cancel()
 	err := f.admit(ctx, op, orgID, handle)
-	f.recordOutcome(err)
+	f.recordOutcome(op, time.Since(began), err)
 	outcome := "completed"
 	switch codeOf(err) {
 	case codes.OK:

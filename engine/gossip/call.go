@@ -29,6 +29,11 @@ type callResponse struct {
 // HandleCalls sets the handler of [Dialer.Call]. Callers pass the same checks as nodes: the label and TLS.
 func (c *Cluster) HandleCalls(h CallHandler) { c.transport.calls.Store(&h) }
 
+// Call is [Dialer.Call] with the label and the certificates of this node.
+func (c *Cluster) Call(ctx context.Context, addr string, request, result any) error {
+	return c.dialer().Call(ctx, addr, request, result)
+}
+
 // serveCall reads a request from in and writes the response to conn.
 func (t *transport) serveCall(conn net.Conn, in io.Reader, envelope wire.Envelope) error {
 	body, err := envelope.OpenStream(in, true)

@@ -58,6 +58,8 @@ type Node struct {
 	Progress []Progress `json:"progress,omitempty"`
 	// Queries is set while queries of its query-frontend fail.
 	Queries *Outcomes `json:"queries,omitempty"`
+	// Checks has an entry for its distributor and for its query-frontend. Earlier versions have none.
+	Checks []Check `json:"checks,omitempty"`
 	// Unreached are those of [NodeRequest].Ping that have not responded to it.
 	Unreached []string `json:"unreached,omitempty"`
 }
@@ -81,6 +83,8 @@ type Outcomes struct {
 	Failed   int    `json:"failed"`
 	// Error is that of the last failure, if it is known.
 	Error string `json:"error,omitempty"`
+	// Check is true if these are not the requests of clients, but those of a [Check].
+	Check bool `json:"check,omitempty"`
 }
 
 // NodeRequest is a call on the gossip port. The response is the [Node] after the change, if any.

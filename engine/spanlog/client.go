@@ -1,6 +1,7 @@
 package spanlog
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -108,6 +109,21 @@ func (c *Client) awaitCoordinator(ctx context.Context) error {
 		case <-time.After(200 * time.Millisecond):
 		}
 	}
+}
+
+// CheckLeaders returns an error unless a broker responds, and each of some partitions has a leader.
+func (c *Client) CheckLeaders(ctx context.Context, partitions []int32) error {
+	cluster, err := c.admin.Metadata(ctx, c.cfg.Topic)
+	topic := cluster.Topics[c.cfg.Topic]
+	if err = cmp.Or(err, topic.Err); err != nil {
+		return fmt.Errorf("kafka: topic %s: %w", c.cfg.Topic, err)
+	}
+	for _, id := range partitions {
+		if p, ok := topic.Partitions[id]; !ok || p.Leader < 0 {
+			return fmt.Errorf("kafka: partition %d of topic %s is missing, or has no leader", id, c.cfg.Topic)
+		}
+	}
+	return nil
 }
 
 // Grow adds partitions to the topic until it has the given one, if tempod may create the topic.

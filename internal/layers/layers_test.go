@@ -143,6 +143,7 @@ var layers = map[string]string{
 	"engine/receiver/translator":                        "engine/trace",                                           // spans of Jaeger and Zipkin to OTLP
 	"engine/internal/support/oncelog":                   "",                                                       // a mistake is logged once
 	"engine/internal/support/wrongport":                 "",                                                       // refuses senders in their own protocol
+	"engine/internal/components/witness":                "engine/ringapi",                                         // checks whether requests could be served
 	"engine/internal/components/usage":                  "engine/metric engine/naming engine/tenant engine/trace", // cost attribution
 	"engine/internal/components/forwarders":             "engine/metric engine/naming engine/panics",              // copies of spans for other receivers
 	"engine/distributor":                                distributorImports,

@@ -45,15 +45,23 @@ groups:
       - alert: TempodQueriesFail
         expr: |
           sum(rate(tempo_request_duration_seconds_count{
-            route=~".*api_(v2_)?(traces|search|metrics).*", status_code=~"50[0-3]"}[2m]))
+            route=~".*api_(v2_)?(traces|search|metrics).*", status_code=~"50[0-4]"}[2m]))
           / sum(rate(tempo_request_duration_seconds_count{
-            route=~".*api_(v2_)?(traces|search|metrics).*", status_code=~"2..|404|50[0-3]"}[2m])) >= 0.5
+            route=~".*api_(v2_)?(traces|search|metrics).*", status_code=~"2..|404|50[0-4]"}[2m])) >= 0.5
         for: 5m
         labels: {severity: critical}
         annotations:
           runbook_url: https://github.com/ringctl/ringctl/blob/main/docs/operations.md#tempodqueriesfail
           summary: "{{ $value | humanizePercentage }} of the queries fail"
           description: "Users cannot read their traces. Run `ringctl doctor`."
+      - alert: TempodCannotServe
+        expr: max by (requests) (tempod_check_failing) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          runbook_url: https://github.com/ringctl/ringctl/blob/main/docs/operations.md#tempodcannotserve
+          summary: "A process could not serve {{ $labels.requests }} now"
+          description: "Its own check fails, and no other process is known to do better. Run `ringctl doctor`."
       - alert: TempodUploadsStalled
         expr: max(tempod_risk{kind="uploads-stalled"}) > 0
         for: 5m

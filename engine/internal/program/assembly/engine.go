@@ -18,6 +18,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/health"
+	healthpb "google.golang.org/grpc/health/grpc_health_v1"
 
 	"github.com/ringctl/ringctl/engine/auth"
 	"github.com/ringctl/ringctl/engine/block"
@@ -81,6 +83,7 @@ type Engine struct {
 	receiver    *receiver.Receiver
 	receive     func(ctx context.Context) error // runs the receiver
 	firstView   chan struct{}                   // see readFirstView; nil without a distributor or querier
+	witnesses   witnesses
 	limits      *overrides
 	folders     machine.TenantFolders
 	generator   *generator.Generator // nil if this process runs none
@@ -119,7 +122,7 @@ func (e *Engine) open(ctx context.Context) error {
 	identity := func() error { e.readIdentity(ctx); return nil }
 	steps := []func() error{e.openServers, e.checkMachine, pod, storage, identity, e.openRings, e.openSpanLog,
 		e.openIngester, e.openLiveStore, e.openBuilder, e.openQuerier, e.openFrontend, e.openWorker, e.openGenerator,
-		e.openDistributor, e.awaitAcceptance, e.openRisks, e.openPages}
+		e.openDistributor, e.openChecks, e.awaitAcceptance, e.openRisks, e.openPages}
 	for _, step := range steps {
 		if err := ctx.Err(); err != nil {
 			return err
@@ -322,6 +325,7 @@ func (e *Engine) openPages() error {
 	e.peers.Serve(e.rings.addr, e.components, jobs)
 	signs := &signposts{Engine: e}
 	nodes := newGRPCServer(e.nodeTLS, e.tokens, e.peers, e.frontend, grpc.UnknownServiceHandler(signs.unknownMethod))
+	healthpb.RegisterHealthServer(nodes, healthServer{health.NewServer(), e.witnesses, &e.ready})
 	if err := e.serveTraceAdmin(pages, nodes.Server); err != nil {
 		return err
 	}

@@ -54,6 +54,7 @@ func (e *Engine) serveNode() {
 }
 
 func (e *Engine) describeNode(settings string, leases []ringapi.Lease) ringapi.Node {
+	e.witnesses.refresh()
 	n := ringapi.Node{
 		Product: "tempod", Instances: []string{e.cfg.Instance.ID}, HTTPS: e.https,
 		Roles:    strings.Split(strings.ReplaceAll(e.cfg.Target, " ", ""), ","),
@@ -79,6 +80,7 @@ func (e *Engine) describeNode(settings string, leases []ringapi.Lease) ringapi.N
 	if e.frontend != nil {
 		n.Queries = e.frontend.Failures()
 	}
+	e.describeChecks(&n)
 	if r := e.replicas[peer.RoleLiveStore]; r != nil {
 		n.NotUploaded = r.Store().NotUploadedBytes()
 	}

@@ -16,8 +16,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/health"
-	healthpb "google.golang.org/grpc/health/grpc_health_v1"
 
 	"github.com/ringctl/ringctl/engine/auth"
 	"github.com/ringctl/ringctl/engine/connlimit"
@@ -199,7 +197,6 @@ func newGRPCServer(
 	if f != nil {
 		f.RegisterStreaming(srv)
 	}
-	healthpb.RegisterHealthServer(srv, health.NewServer())
 	return srv
 }
 

@@ -1,0 +1,55 @@
+package frontend
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"google.golang.org/grpc/codes"
+
+	"github.com/ringctl/ringctl/engine/gap"
+	"github.com/ringctl/ringctl/engine/internal/support/querycost"
+	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/engine/query/metrics"
+)
+
+// Check finds out whether a query of a tenant would succeed now. public describes a failure without the tenant.
+//
+// It counts the spans of the next second. A count is the most demanding query, because replicas must confirm that they
+// have every span, and that second has next to nothing to read. The check is in no metric or log of queries, and takes
+// none of the tenant's outstanding requests.
+//
+// Not for use outside this module.
+func (f *Frontend) Check(ctx context.Context, tenantID string) (public string, err error) {
+	if f.cfg.Started != nil {
+		select {
+		case <-f.cfg.Started:
+		case <-ctx.Done():
+		}
+	}
+	ctx, cancel := context.WithTimeout(ctx, f.cfg.Timeout)
+	defer cancel()
+	tenants := []string{tenantID}
+	ctx, memory := f.cfg.Memory.Begin(ctx, tenants...)
+	ctx, _ = querycost.Begin(ctx)
+	s := &session{f: f, op: "check", ctx: ctx, tenants: tenants, limits: f.limitsOf(tenants), results: memory.Part()}
+	defer s.release(memory.Release)
+	now := f.now()
+	w := timeRange{start: now.UnixNano(), end: now.Add(time.Second).UnixNano()}
+	req := metrics.Request{Query: "{ } | count_over_time()", Instant: true, Start: w.start, End: w.end}
+	found, err := s.run(query.Request{Metrics: &req}, w)
+	switch {
+	case codeOf(err) == codes.ResourceExhausted: // a limit of the tenant works as intended
+		return "", nil
+	case err != nil:
+		return publicError(err), err
+	case !f.cfg.RefusePartial || s.limits.allowPartial:
+		return "", nil
+	}
+	gaps := slices.DeleteFunc(found.AllGaps(), func(g gap.Gap) bool { return g.Code == gap.Rare || g.Code == gap.Limit })
+	if len(gaps) == 0 {
+		return "", nil
+	}
+	return "results are partial, because " + gaps[0].Code.String(), errors.New(joinMissing(found.missing()))
+}
