@@ -2393,6 +2393,23 @@ components:
           additionalProperties:
             type: string
           type: object
+        checks:
+          items:
+            additionalProperties: false
+            properties:
+              error:
+                type: string
+              requests:
+                type: string
+              state:
+                type: string
+            required:
+              - requests
+              - state
+            type: object
+          type:
+            - "null"
+            - array
         fillingDisks:
           items:
             additionalProperties: false
@@ -2639,6 +2656,8 @@ components:
         queries:
           additionalProperties: false
           properties:
+            check:
+              type: boolean
             error:
               type: string
             failed:
@@ -2685,6 +2704,8 @@ components:
               items:
                 additionalProperties: false
                 properties:
+                  check:
+                    type: boolean
                   error:
                     type: string
                   failed:
@@ -2706,6 +2727,8 @@ components:
               items:
                 additionalProperties: false
                 properties:
+                  check:
+                    type: boolean
                   error:
                     type: string
                   failed:
@@ -2726,6 +2749,8 @@ components:
             writes:
               additionalProperties: false
               properties:
+                check:
+                  type: boolean
                 error:
                   type: string
                 failed:
