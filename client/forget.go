@@ -69,6 +69,7 @@ func (c *Client) PlanForget(ctx context.Context, req ForgetRequest) (*Plan, erro
 		return p, nil
 	}
 	r.excuseUnread(p, ids)
+	p.disposable = target.HasDisposableEntries() && !r.ownsPartitions(target)
 	r.limitChecks(p, p.Pending(), req.MaxChanges)
 	checks, effect := r.quorumChecks(target, ids)
 	p.Checks, p.Effect = slices.Concat(p.Checks, checks, r.remainingEntries(target, ids)), effect
@@ -182,12 +183,23 @@ func (r *planViews) forgetStep(target *model.Ring, id string) (Step, []Check) {
 	tomb := e
 	tomb.State, tomb.Tokens, tomb.Timestamp = ring.Left, nil, max(r.Now.Unix(), e.Timestamp)
 	s.After = "LEFT, no tokens, dated " + s.Written.Format(time.RFC3339)
-	s.pair = gossip.Pair{Key: model.Raw(target.Key), Codec: ring.Codec,
-		Value: ring.EncodeValue(model.RawRing(&ring.Desc{Instances: map[string]ring.Instance{id: tomb}}))}
+	s.removed = model.RawRing(&ring.Desc{Instances: map[string]ring.Instance{id: tomb}})
+	s.pair = gossip.Pair{Key: model.Raw(target.Key), Codec: ring.Codec, Value: ring.EncodeValue(s.removed)}
 	return s, checks
 }
 
-// limitChecks checks the removal of n instances against the limit, and that the fault is not on this side.
+// ownsPartitions reports whether the instances of a ring are the owners of a partition ring.
+func (r *planViews) ownsPartitions(target *model.Ring) bool {
+	_, partitionRings := r.allRings()
+	return slices.ContainsFunc(partitionRings, func(of *model.PartitionRing) bool { return of.InstanceRing == target.Key })
+}
+
+// IsRoutine reports whether a plan only removes dead instances that hold no data, and no check refuses that. A job may
+// apply such a plan unattended, even during a network split: an instance that was only cut off registers again.
+func (p *Plan) IsRoutine() bool { return p.disposable && p.Allowed(false) == nil }
+
+// limitChecks checks the removal of n instances against the limit, and that the fault is not on this side. Disposable
+// entries are exempt from the second check, because thousands of them can pile up beside a few live instances.
 func (r *planViews) limitChecks(p *Plan, n, maxChanges int) {
 	if maxChanges == 0 {
 		maxChanges = defaultMaxChanges
@@ -195,7 +207,7 @@ func (r *planViews) limitChecks(p *Plan, n, maxChanges int) {
 	if n > maxChanges {
 		p.Checks = append(p.Checks, Check{Name: "cap", Level: Block, Text: fmt.Sprintf("%d instances would be removed; the limit is %d (--max-changes)", n, maxChanges)})
 	}
-	if bad, all := r.unhealthy(); n > 0 && all > 2 && 2*bad > all {
+	if bad, all := r.unhealthy(); n > 0 && all > 2 && 2*bad > all && !p.disposable {
 		p.Checks = append(p.Checks, Check{Name: "maybe-us", Level: Refuse, Text: fmt.Sprintf(
 			"%d of %d instances in all rings look dead from here: check for a network partition or a wrong clock on this side first", bad, all)})
 	}

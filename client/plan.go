@@ -1,12 +1,14 @@
 package client
 
 import (
+	"maps"
 	"slices"
 	"time"
 
 	"github.com/ringctl/ringctl/client/internal/source"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/engine/gossip"
+	"github.com/ringctl/ringctl/engine/ring"
 )
 
 // Action names a change that can be planned.
@@ -75,7 +77,7 @@ type Plan struct {
 	// ring, and Ring is "everywhere".
 	Key  string `json:"key"`
 	Ring string `json:"ring"`
-	// Steps are the entries to write, one message each.
+	// Steps are the entries to write.
 	Steps []Step `json:"steps"`
 	// Checks are the results of the checks on all Views.
 	Checks []Check `json:"checks"`
@@ -93,6 +95,8 @@ type Plan struct {
 
 	// targets are the nodes to write to and read back from.
 	targets []source.Target
+	// disposable is true for removals from a ring with [model.Ring.HasDisposableEntries].
+	disposable bool
 	// drain is the request of a drain plan.
 	drain *DrainRequest
 	// job runs the plan of a job.
@@ -103,13 +107,24 @@ type Plan struct {
 
 // changes returns the messages that carry out the steps.
 func (p *Plan) changes() (out []gossip.Pair) {
-	for _, s := range p.Steps {
-		if !s.Skip {
-			out = append(out, s.pair)
+	steps := slices.DeleteFunc(slices.Clone(p.Steps), func(s Step) bool { return s.Skip })
+	for len(steps) > 0 {
+		pair, n := steps[0].pair, 0
+		removed := &ring.Desc{Instances: map[string]ring.Instance{}}
+		for ; n < min(len(steps), removalsPerMessage) && steps[n].removed != nil && steps[n].pair.Key == pair.Key; n++ {
+			maps.Copy(removed.Instances, steps[n].removed.Instances)
 		}
+		if n > 1 {
+			pair.Value = ring.EncodeValue(removed)
+		}
+		out, steps = append(out, pair), steps[max(n, 1):]
 	}
 	return out
 }
+
+// removalsPerMessage keeps a message below the 64 kB that nodes of dskit forward. Each message is also one
+// compare-and-swap of the whole ring in Consul or etcd, so one for each instance would take minutes.
+const removalsPerMessage = 250
 
 // Step is one entry to write.
 type Step struct {
@@ -132,8 +147,9 @@ type Step struct {
 
 	process string // the instance that the entry belongs to, in a plan that changes several rings
 
-	pair gossip.Pair
-	done func(*model.Snapshot) (string, bool)
+	pair    gossip.Pair
+	removed *ring.Desc // the value of pair, if that is the tombstone of an instance
+	done    func(*model.Snapshot) (string, bool)
 }
 
 // Worst returns the highest level of all checks.

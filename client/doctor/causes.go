@@ -15,8 +15,8 @@ import (
 const awaitRecovery = "ringctl wait --for=healthy --max 15m"
 
 // processRules report the state of one process. The first that applies stands for it.
-var processRules = []string{"stuck-leaving", "unhealthy-member", "unknown-health", "component-down", "spans-lost",
-	"stuck-joining", "gossip-not-alive", "unreached-member"}
+var processRules = []string{"wrong-clock", "stuck-leaving", "unhealthy-member", "unknown-health", "component-down",
+	"spans-lost", "stuck-joining", "gossip-not-alive", "unreached-member"}
 
 // outageRules report what a ring or the cluster lacks while processes have failed.
 var outageRules = []string{"write-quorum-lost", "read-quorum-lost", "elected-failed", "all-unhealthy", "empty-ring",
@@ -159,6 +159,11 @@ func (p *diagnosis) headOf(c *model.Cause) *viewFinding {
 			return f.Subject == c.Name || slices.Contains(p.restarting[f.Subject], c.Name)
 		}
 	}
+	if c.Trouble == model.WrongClock && c.Name == model.ThisMachine {
+		rules, matches = []string{"clock-skew"}, func(*viewFinding) bool { return true }
+	} else if c.Trouble == model.WrongClock {
+		rules = []string{"wrong-clock"}
+	}
 	var head *viewFinding
 	for _, rule := range rules {
 		for _, f := range p.found {
@@ -195,6 +200,9 @@ func (p *diagnosis) follows(f *viewFinding, c *model.Cause) bool {
 	if slices.Contains(trafficRules, f.Rule) {
 		return !slices.ContainsFunc(p.causes, func(c model.Cause) bool { return c.Trouble == model.ReportsErrors })
 	}
+	if c.Trouble == model.WrongClock && (f.Rule == "views-differ" || f.Rule == "view-lags") {
+		return true // a node with a wrong clock takes the heartbeats of the others for old or for future ones
+	}
 	if c.Scope == model.OfCluster {
 		return f.Rule == "views-differ" || slices.Contains(outageRules, f.Rule)
 	}
@@ -220,7 +228,8 @@ func (f *viewFinding) advise(c *model.Cause) {
 	who := model.JoinSome(c.Processes)
 	forgets := f.changesRing()
 	switch {
-	case c.Scope == model.OfCluster, c.Scope == model.OfMachine, c.Trouble == model.LostSpans, f.Action != "":
+	case c.Scope == model.OfCluster, c.Scope == model.OfMachine, c.Trouble == model.LostSpans,
+		c.Trouble == model.WrongClock, f.Action != "":
 		return // the cure of the rule says it
 	case c.Scope == model.OfComponent:
 		f.Action = "Start a process with the target " + c.Name + "."

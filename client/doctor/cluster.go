@@ -4,17 +4,10 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/product"
 )
-
-func clockSkew(p *diagnosis, r Rule, v *model.Snapshot) {
-	if d := time.Duration(v.ClockSkew); d > 10*time.Second {
-		p.add(r, v, Finding{Cause: fmt.Sprintf("heartbeats are %s ahead of this machine's clock", model.FormatAge(d))})
-	}
-}
 
 func foreignKeys(p *diagnosis, r Rule, v *model.Snapshot) {
 	if len(v.Products) < 2 {

@@ -82,6 +82,8 @@ type diagnosis struct {
 	restarting map[string][]string
 	// explained are findings that follow from a restart and are not reported.
 	explained map[explanation]bool
+	// summedUp are the entries that one finding reports together.
+	summedUp map[entryKey]bool
 }
 
 // explanation identifies a finding of one view.
@@ -97,7 +99,7 @@ type viewFinding struct {
 // Diagnose applies all rules to all views that do not lag. It merges equal findings, ties symptoms to their causes, and
 // sorts the findings by severity, rule, ring and subject.
 func Diagnose(views []*model.Snapshot, o Options) []Finding {
-	p := &diagnosis{views: views, options: o, explained: map[explanation]bool{}}
+	p := &diagnosis{views: views, options: o, explained: map[explanation]bool{}, summedUp: map[entryKey]bool{}}
 	p.current, p.restarting = model.Current(views), map[string][]string{}
 	if len(views) > 0 {
 		p.shown, p.causes = model.Representative(views), model.HeadlineOf(views...).Causes

@@ -1,10 +1,12 @@
 package doctor
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
+	"unicode"
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/humanize"
@@ -21,11 +23,19 @@ func age(i *model.Instance, v *model.Snapshot) string {
 func each(p *diagnosis, r Rule, v *model.Snapshot, of *model.Ring, bad func(*model.Instance) (cause, fix string)) {
 	for n := range of.Instances {
 		i := &of.Instances[n]
+		if p.summedUp[entryKey{v, of.Name, i.ID}] {
+			continue
+		}
 		if cause, fix := bad(i); cause != "" {
 			p.add(r, v, Finding{Ring: of.Name, Subject: i.ID, Cause: cause, Fix: fix,
-				Evidence: []string{fmt.Sprintf("%s, %s, heartbeat %s, timeout %s, %d tokens", i.State, i.Health, age(i, v), of.HeartbeatTimeout, i.Tokens)}})
+				Evidence: []string{describeEntry(v, of, i)}})
 		}
 	}
+}
+
+func describeEntry(v *model.Snapshot, of *model.Ring, i *model.Instance) string {
+	return fmt.Sprintf("%s, %s, heartbeat %s, timeout %s, %d tokens",
+		i.State, i.Health, age(i, v), of.HeartbeatTimeout, i.Tokens)
 }
 
 // lost reports whether an instance has been silent for so long that forget accepts it.
@@ -84,7 +94,8 @@ func duplicateAddress(p *diagnosis, r Rule, v *model.Snapshot, of *model.Ring) {
 	byAddr := map[string][]*model.Instance{}
 	for n := range of.Instances {
 		// Instances that receive no calls register port 0, and may share a host.
-		if i := &of.Instances[n]; i.Addr != "" && !strings.HasSuffix(i.Addr, ":0") {
+		i := &of.Instances[n]
+		if i.Addr != "" && !strings.HasSuffix(i.Addr, ":0") && !p.summedUp[entryKey{v, of.Name, i.ID}] {
 			byAddr[i.Addr] = append(byAddr[i.Addr], i)
 		}
 	}
@@ -111,17 +122,6 @@ func duplicateID(p *diagnosis, r Rule, v *model.Snapshot, of *model.Ring) {
 			return "", ""
 		}
 		return "the processes at " + model.JoinSome(i.Namesakes) + " have this ID", "ringctl members --gossip"
-	})
-}
-
-func futureHeartbeat(p *diagnosis, r Rule, v *model.Snapshot, of *model.Ring) {
-	each(p, r, v, of, func(i *model.Instance) (string, string) {
-		if i.Health != model.Future {
-			return "", ""
-		}
-		return fmt.Sprintf("its heartbeat is dated %s in the future, %s",
-				model.FormatAge(i.Heartbeat.Sub(v.At)), i.Heartbeat.Format(time.RFC3339)),
-			model.Command("forget", []string{of.Name, i.ID}, "--force", "--dry-run")
 	})
 }
 
@@ -209,6 +209,35 @@ func mixedZones(p *diagnosis, r Rule, v *model.Snapshot, of *model.Ring) {
 	}
 	p.add(r, v, Finding{Ring: of.Name, Cause: fmt.Sprintf("%d of %d instances have no zone", len(without), len(of.Instances)),
 		Evidence: without[:min(len(without), 5)], Fix: model.Command("members", []string{of.Name})})
+}
+
+// zoneSpelling reports zones whose names differ only in letter case, spaces or punctuation, once for all rings.
+func zoneSpelling(p *diagnosis, r Rule, v *model.Snapshot, of *model.Ring) {
+	essence := func(name string) string {
+		return strings.Map(func(c rune) rune {
+			if unicode.IsLetter(c) || unicode.IsDigit(c) {
+				return unicode.ToLower(c)
+			}
+			return -1
+		}, name)
+	}
+	for _, usual := range of.Zones {
+		for _, other := range of.Zones {
+			isRarer := cmp.Or(cmp.Compare(other.Instances, usual.Instances), cmp.Compare(other.Name, usual.Name)) < 0
+			if !isRarer || essence(other.Name) != essence(usual.Name) || essence(usual.Name) == "" {
+				continue
+			}
+			var ids []string
+			for n := range of.Instances {
+				if of.Instances[n].Zone == other.Name {
+					ids = append(ids, of.Instances[n].ID)
+				}
+			}
+			p.add(r, v, Finding{Subject: "zone " + other.Name, Fix: model.Command("members", []string{of.Name}),
+				Cause:    fmt.Sprintf("the zones %q and %q are probably the same", other.Name, usual.Name),
+				Evidence: []string{fmt.Sprintf("%q is the zone of %s", other.Name, model.JoinSome(ids))}})
+		}
+	}
 }
 
 func zoneImbalance(p *diagnosis, r Rule, v *model.Snapshot, of *model.Ring) {

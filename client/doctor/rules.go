@@ -19,6 +19,8 @@ func availabilityRules() []Rule {
 		// This rule comes first, because it suppresses findings of later rules.
 		{ID: "zone-restart", Severity: model.Warning, Title: "One zone is restarting or has just failed",
 			view: zoneRestart},
+		// This rule also suppresses findings of later rules.
+		{ID: "many-dead", Severity: model.Warning, Title: "A ring has many dead instances", ring: manyDead},
 		{ID: "write-quorum-lost", Severity: model.Critical, Title: "Writes of some keys fail",
 			ring: reported(model.ReasonWriteQuorum, lostQuorum)},
 		{ID: "read-quorum-lost", Severity: model.Critical, Title: "Queries fail",
@@ -51,8 +53,10 @@ func lifecycleRules() []Rule {
 		{ID: "future-heartbeat", Severity: model.Critical, Title: "A heartbeat is dated in the future",
 			ring: futureHeartbeat},
 		{ID: "zero-heartbeat", Severity: model.Warning, Title: "An instance has no heartbeat", ring: zeroHeartbeat},
-		{ID: "clock-skew", Severity: model.Warning, Title: "This machine's clock is behind the cluster",
+		{ID: "clock-skew", Severity: model.Warning, Title: "This machine's clock differs from the cluster",
 			view: clockSkew},
+		{ID: "wrong-clock", Severity: model.Warning, Title: "The clock of a process differs from the cluster",
+			views: wrongClock},
 		{ID: "stuck-leaving", Severity: model.Warning, Title: "An instance failed while LEAVING", ring: stuckLeaving},
 		{ID: "stuck-joining", Severity: model.Warning, Title: "An instance has been JOINING or PENDING for a long time",
 			ring: stuckJoining},
@@ -71,6 +75,7 @@ func layoutRules() []Rule {
 			ring: duplicateAddress},
 		{ID: "duplicate-id", Severity: model.Warning, Title: "Two processes have the same ID", ring: duplicateID},
 		{ID: "mixed-zones", Severity: model.Warning, Title: "Some instances have no zone", ring: mixedZones},
+		{ID: "zone-spelling", Severity: model.Warning, Title: "A zone has two spellings", ring: zoneSpelling},
 		{ID: "zone-imbalance", Severity: model.Warning, Title: "Zones have different numbers of instances",
 			ring: zoneImbalance},
 		{ID: "too-few-zones", Severity: model.Warning, Title: "There are fewer zones than replicas", ring: tooFewZones},

@@ -309,23 +309,31 @@ func (c *contents) clockSkew(now time.Time) Duration {
 // MaxSkew is the largest difference between correct clocks.
 const MaxSkew = 10 * time.Second
 
-// newestHeartbeat estimates the time of the cluster in Unix seconds; 0 without any heartbeat. Heartbeats in the future count
-// only if several agree to within half a minute: a single one is more likely wrong than right.
+// newestHeartbeat estimates the time of the cluster in Unix seconds; 0 without any heartbeat. Heartbeats in the future
+// count only if several agree to within half a minute: a single one is more likely wrong than right. For the same
+// reason, a process counts once for all its rings if others have the time of this machine, and not at all if the
+// processes confirm that time.
 func (c *contents) newestHeartbeat(now time.Time) int64 {
 	limit := now.Add(MaxSkew).Unix()
 	var ahead []int64
+	byID := map[string]int64{}
 	var newest [3]int64 // the latest that are not in the future
 	for _, d := range c.rings {
-		for _, i := range d.Instances {
+		for id, i := range d.Instances {
 			switch t := i.Timestamp; {
 			case i.State == ring.Left || t <= 0:
 			case t > limit:
-				ahead = append(ahead, t)
+				ahead, byID[id] = append(ahead, t), max(t, byID[id])
 			case t > newest[2]:
 				newest[2] = t
 				slices.SortFunc(newest[:], func(a, b int64) int { return cmp.Compare(b, a) })
 			}
 		}
+	}
+	if len(ahead) > 0 && c.probes().ClusterClock() == (Clock{Known: true}) {
+		ahead = nil
+	} else if newest[0] > now.Unix()-30 {
+		ahead = slices.Collect(maps.Values(byID))
 	}
 	slices.SortFunc(ahead, func(a, b int64) int { return cmp.Compare(b, a) })
 	all := append(ahead, newest[:]...)

@@ -17,6 +17,8 @@ const (
 	Down Trouble = "down"
 	// NoResponse means that it may be down, but nothing confirms that.
 	NoResponse Trouble = "no-response"
+	// WrongClock means that it responds, but that its heartbeats do not count because its clock differs.
+	WrongClock Trouble = "wrong-clock"
 	// CutOff means that it responds to ringctl, but other nodes do not hear from it.
 	CutOff Trouble = "cut-off"
 	// CannotStore means that it reports that it cannot store spans, as with a full disk.
@@ -34,12 +36,14 @@ const (
 )
 
 func (t Trouble) rank() int {
-	return slices.Index([]Trouble{Down, NoResponse, CutOff, CannotStore, FailsWrites, LostSpans, Stopping, Starting,
-		Unready, ReportsErrors}, t)
+	return slices.Index([]Trouble{Down, NoResponse, WrongClock, CutOff, CannotStore, FailsWrites, LostSpans, Stopping,
+		Starting, Unready, ReportsErrors}, t)
 }
 
 // spreads reports whether a failure or a restart of a zone or a machine shows as this trouble in its processes.
-func (t Trouble) spreads() bool { return t != "" && t != CannotStore && t != LostSpans }
+func (t Trouble) spreads() bool {
+	return t != "" && t != CannotStore && t != LostSpans && t != WrongClock
+}
 
 // Scope is the kind of thing that has failed.
 type Scope string
@@ -84,6 +88,8 @@ type member struct {
 func (i *Instance) trouble(r *Ring) Trouble {
 	p := i.process
 	switch {
+	case i.isMisdated(r):
+		return WrongClock
 	case i.Health == Future || i.Heartbeat.IsZero():
 		return ""
 	case i.refuses && p != nil && p.Report != nil && p.Report.CannotStore[r.spec().Name] != "":
@@ -157,13 +163,17 @@ func (s *Snapshot) causes() []Cause {
 	all := s.members()
 	troubled := slices.DeleteFunc(slices.Clone(all), func(m *member) bool { return m.trouble == "" })
 	causes := sharedCauses(all, troubled)
+	shared := set{}
+	for _, c := range causes {
+		shared = shared.with(c.Processes...)
+	}
 	for _, m := range troubled {
-		if !slices.ContainsFunc(causes, func(c Cause) bool { return slices.Contains(c.Processes, m.id) }) {
+		if !shared[m.id] {
 			causes = append(causes, Cause{Scope: OfProcess, Name: m.id, Trouble: m.trouble,
 				Processes: []string{m.id}, Parts: m.parts, noun: m.noun})
 		}
 	}
-	causes = absorbUnplaced(append(causes, s.missingParts()...), all)
+	causes = absorbUnplaced(append(s.blameOwnClock(causes), s.missingParts()...), all)
 	for _, p := range s.Probes().Processes {
 		if p.Report != nil && p.Report.LostSpans != "" {
 			causes = append(causes, Cause{Scope: OfProcess, Name: p.DisplayName(), Trouble: LostSpans})

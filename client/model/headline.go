@@ -285,6 +285,9 @@ func (h *Headline) addTraffic(s *Snapshot) {
 	if !h.Queries.threatened() {
 		unexplained |= product.Queries
 	}
+	if slices.ContainsFunc(h.Causes, func(c Cause) bool { return c.Trouble == WrongClock && c.Name != ThisMachine }) {
+		unexplained = 0 // the processes disagree about who is alive, which no single view shows
+	}
 	h.Causes = append(h.Causes, s.reportedErrors(reported&unexplained)...)
 	h.set(reported, Failing)
 }

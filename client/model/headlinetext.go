@@ -206,6 +206,7 @@ func (t Trouble) predicate(several bool) string {
 	forms := map[Trouble][2]string{
 		Down:          {"is down", "are down"},
 		NoResponse:    {"does not respond", "do not respond"},
+		WrongClock:    {"has a wrong clock", "have wrong clocks"},
 		CutOff:        {"is cut off", "are cut off"},
 		CannotStore:   {"cannot write to its disk", "cannot write to their disks"},
 		FailsWrites:   {"takes no writes", "take no writes"},

@@ -29,6 +29,8 @@ type Process struct {
 	// NotReady is the reason why it is not ready; "" if it is. Some reasons do not keep it from serving requests.
 	NotReady string
 	Config   ServerConfig
+	// Clock compares its time with the time of this machine.
+	Clock Clock
 	// Report is the description that tempod sends; nil for other products.
 	Report *ringapi.Node
 	// Traffic describes the latest requests of its distributor; nil if nothing is known about them.

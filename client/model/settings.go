@@ -158,6 +158,13 @@ func (r *Ring) ForgetTimeout() time.Duration {
 	return max(timeout, product.Named(r.Product).LongestTimeout(r.Key))
 }
 
+// HasDisposableEntries reports whether removing an entry by mistake does no lasting harm, and an instance of the ring
+// is healthy. The instances then hold no data, and one that was only cut off registers again with its next heartbeat.
+func (r *Ring) HasDisposableEntries() bool {
+	isSimple := r.Stateless && r.Kind != KindElected && !r.spec().TakesWrites
+	return isSimple && r.HealthyCount > 0
+}
+
 // shown reports whether there are conditions about the ring under a key, and the processes show that all hold. Each
 // must hold in every process that decides it, and at least one of those must have responded.
 func (c *contents) shown(key string, conditions []product.Condition) bool {

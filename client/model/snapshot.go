@@ -2,6 +2,7 @@ package model
 
 import (
 	"encoding/json"
+	"sort"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/gossip"
@@ -468,6 +469,10 @@ func (s *Snapshot) PartitionRing(name string) (*PartitionRing, bool) {
 
 // Instance returns the instance with that id.
 func (r *Ring) Instance(id string) (*Instance, bool) {
+	at := sort.Search(len(r.Instances), func(i int) bool { return r.Instances[i].ID >= id })
+	if at < len(r.Instances) && r.Instances[at].ID == id { // those of a snapshot are sorted
+		return &r.Instances[at], true
+	}
 	for i := range r.Instances {
 		if r.Instances[i].ID == id {
 			return &r.Instances[i], true

@@ -102,6 +102,7 @@ func (s *state) at(age string) (time.Time, error) {
 //	join NODE                                          start another member
 //	ring KEY NAME COUNT TOKENS [ZONE...]               prepare COUNT active instances NAME-0...
 //	set KEY ID FIELD=VALUE... [on=NODE,..]             change one instance: age, state, zone, addr, tokens, readonly
+//	setall KEY FIELD=VALUE...                          change all prepared instances
 //	partitions KEY COUNT [OWNER=PARTITION...]          prepare COUNT active partitions with owners
 //	setpartition KEY ID FIELD=VALUE... [on=NODE,..]    change one partition: state, age, locked
 //	unset KEY ID [on=NODE,..]                          remove an instance
@@ -123,7 +124,7 @@ func commands() map[string]func(*testscript.TestScript, bool, []string) {
 		"heal":   onNode(func(c *clienttest.Cluster, n string) error { c.Heal(n); return nil }),
 		"deafen": onNode(func(c *clienttest.Cluster, n string) error { c.DropIncoming(n); return nil }),
 		"sync":   cmdSync, "exits": cmdExits, "normalize": cmdNormalize, "valid": cmdValid,
-		"paste": cmdPaste,
+		"paste": cmdPaste, "setall": cmdSetAll,
 		"block": cmdBlock, "console": cmdConsole, "advance": cmdAdvance, "compare-blocks": cmdCompareBlocks,
 	}
 }
@@ -180,6 +181,13 @@ func cmdRing(ts *testscript.TestScript, _ bool, args []string) {
 	s.rings[args[0]] = map[string]*ring.Desc{}
 	for _, node := range s.cluster.Names() {
 		s.rings[args[0]][node] = clienttest.Ring(args[1], count, tokens, s.now, args[4:]...)
+	}
+}
+
+func cmdSetAll(ts *testscript.TestScript, neg bool, args []string) {
+	s := stateOf(ts)
+	for id := range s.rings[args[0]][s.cluster.Names()[0]].Instances {
+		cmdSet(ts, neg, slices.Concat([]string{args[0], id}, args[1:]))
 	}
 }
 

@@ -2541,6 +2541,8 @@ components:
           type: string
         notUploadedBytes:
           type: integer
+        now:
+          type: string
         otlpHttpPort:
           type: integer
         phases:

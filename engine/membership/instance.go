@@ -147,11 +147,20 @@ func (i *Instance) loop(ctx context.Context) {
 			err := i.apply(ctx, tick{})
 			if err != nil && ctx.Err() == nil {
 				i.metrics.failed.Inc()
-				i.log.WarnContext(ctx, "heartbeat failed, retrying", "in", i.cfg.HeartbeatPeriod, "err", err)
+				i.log.WarnContext(ctx, "heartbeat failed, retrying", "in", i.cfg.HeartbeatPeriod, "err", explainNoChange(err))
 			}
 			timer.Reset(i.untilNext())
 		}
 	}
+}
+
+// explainNoChange adds the cause to the error of a heartbeat that has lost against a tombstone.
+func explainNoChange(err error) error {
+	if !errors.Is(err, kv.ErrNoChange) {
+		return err
+	}
+	return fmt.Errorf("the ring has a removal of this instance that is dated in the future, so a clock was or is "+
+		"wrong; the instance joins at that date, or at once with another instance ID: %w", err)
 }
 
 // untilNext returns the time until the next heartbeat or the next step of joining.

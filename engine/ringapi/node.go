@@ -13,6 +13,8 @@ type Node struct {
 	// Instances are its IDs in the rings, Roles its targets.
 	Instances []string `json:"instances"`
 	Roles     []string `json:"roles"`
+	// Now is the time by its clock. Earlier versions do not report it.
+	Now time.Time `json:"now,omitzero"`
 	// NotReady is the reason why it serves no requests; "" if it is ready.
 	NotReady string `json:"notReady,omitempty"`
 	// HTTPS is true if its HTTP port uses TLS.

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+	"time"
 
 	"github.com/ringctl/ringctl/client/internal/transport"
 	"github.com/ringctl/ringctl/client/model"
@@ -30,8 +31,11 @@ func (pr *Prober) readTempod(ctx context.Context, base string) (*model.Process, 
 
 func processOf(report *ringapi.Node, base string) *model.Process {
 	cfg, _ := parseServerConfig([]byte(report.Settings)) // invalid settings are unknown
-	return &model.Process{Name: base, URL: base, Product: model.Printable(report.Product), Roles: report.Roles,
-		Instances: report.Instances, NotReady: transport.OneLine(report.NotReady), Config: cfg, Report: report,
+	clock := model.ClockOf(report.Now, time.Now())
+	report.Now = time.Time{} // so that the reports of a process that has not changed are equal
+	return &model.Process{Name: base, URL: base, Clock: clock, Product: model.Printable(report.Product),
+		Roles: report.Roles, Instances: report.Instances, NotReady: transport.OneLine(report.NotReady),
+		Config: cfg, Report: report,
 		Traffic: report.Traffic, Queries: report.Queries, Admission: report.Admission,
 		Arrivals: report.Arrivals, Progress: report.Progress}
 }
@@ -46,7 +50,7 @@ func (pr *Prober) readProcess(ctx context.Context, base string, known *model.Pro
 		}
 	}
 	p := *known
-	p.NotReady, err = pr.notReady(ctx, base)
+	p.NotReady, err = pr.notReady(ctx, base, &p.Clock)
 	if err != nil {
 		return nil, err
 	}
@@ -75,8 +79,8 @@ func (pr *Prober) identify(ctx context.Context, base string) (*model.Process, er
 	return p, nil
 }
 
-// notReady returns the reason why a process is not ready; "" if it is.
-func (pr *Prober) notReady(ctx context.Context, base string) (string, error) {
+// notReady returns the reason why a process is not ready; "" if it is. It also reads the clock of the process.
+func (pr *Prober) notReady(ctx context.Context, base string, clock *model.Clock) (string, error) {
 	ready, err := url.Parse(base + "/ready")
 	if err != nil {
 		return "", err
@@ -86,6 +90,8 @@ func (pr *Prober) notReady(ctx context.Context, base string) (string, error) {
 		return "", err
 	}
 	defer resp.Body.Close()
+	date, _ := http.ParseTime(resp.Header.Get("Date")) // without it, the clock is unknown
+	*clock = model.ClockOf(date, time.Now())
 	switch {
 	case resp.Request.URL.Path != ready.Path:
 		return "", errors.New("/ready is redirected")

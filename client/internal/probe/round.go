@@ -161,6 +161,7 @@ func (r *round) probeTunnel(ctx context.Context, v *model.Snapshot) {
 type ringEntry struct {
 	key, id, addr string
 	gossiped      bool
+	heartbeat     time.Time
 }
 
 // entriesWithoutProcess returns the instances that only their own address can tell more about: those of rings that are
@@ -183,10 +184,12 @@ func (r *round) entriesWithoutProcess() []ringEntry {
 			}
 			atHost := func(n model.Node) bool { return transport.Host(n.Addr) == host }
 			if !gossiped || s.Mode == model.HTTP && slices.ContainsFunc(r.nodes, atHost) {
-				seen[entry], out = true, append(out, ringEntry{of.Key, model.Raw(in.ID), in.Addr, gossiped})
+				seen[entry], out = true, append(out, ringEntry{of.Key, model.Raw(in.ID), in.Addr, gossiped, in.Heartbeat})
 			}
 		}
 	}
+	// The time of a step is limited, and thousands of dead entries must not use it up before the live ones.
+	slices.SortStableFunc(out, func(a, b ringEntry) int { return b.heartbeat.Compare(a.heartbeat) })
 	return out
 }
 

@@ -23,6 +23,8 @@ type changeOptions struct {
 	ignoreNotFound     bool
 	confirm, reason    string
 	wait               time.Duration
+	// byAge is true if the instances are selected by the age of their heartbeats.
+	byAge bool
 }
 
 func (o *changeOptions) addFlags(c *cobra.Command) {

@@ -48,6 +48,8 @@ func (o *changeOptions) showPlan(p *client.Plan) {
 func (o *changeOptions) askToConfirm(ctx context.Context, p *client.Plan) error {
 	op := string(p.Action) + " " + planSubject(p)
 	switch {
+	case o.yes && o.confirm == "" && o.byAge && p.IsRoutine(): // a job cannot know the number of instances
+		return nil
 	case p.Danger == client.Severe:
 		return o.askToType(ctx, op, p.Confirm)
 	case p.Danger == client.Harmless, o.yes, o.confirm != "" && o.confirm == planSubject(p):

@@ -37,19 +37,21 @@ of each ring and one confirmation. Without --everywhere, ringctl names the entri
 
 ringctl reads the entry from several nodes and uses the newest one. It refuses to remove an instance that is alive,
 the last owner of an ACTIVE partition, or an instance without which a key would lose its quorum. It also refuses if
-clocks disagree, if more than --max-changes instances are selected, or if most of the ring looks dead from here.
+clocks disagree, if more than --max-changes instances are selected, or if most of the cluster looks dead from here
+and the instances may hold data.
 
 ringctl then sends the removal to every reachable node and polls the nodes until they agree. If some nodes still
 have the entry, ringctl names them and exits with 8. With --guard, ringctl keeps watching and removes the entry
 again if a node brings it back.
 
 To confirm the removal of one dead instance, pass --yes. For a live instance or for several instances, pass
---confirm with the name that the error message shows.`,
+--confirm with the name that the error message shows. --yes is also enough for dead instances that hold no data, such
+as distributors, if you select them with --older-than.`,
 		Example: `  ringctl forget ingester ingester-3 --dry-run
   ringctl forget ingester ingester-3 --yes --reason 'node lost, INC-42'
   ringctl forget tempod-3 --everywhere --yes
   ringctl forget distributor --state unhealthy --older-than 15m --confirm=distributor:4
-  ringctl forget distributor --state unhealthy --ignore-not-found --yes
+  ringctl forget distributor --state unhealthy --older-than 1h --max-changes 5000 --ignore-not-found --yes
   ringctl forget ingester ingester-3 --yes --guard 10m`,
 		ValidArgsFunction: f.completeRingMembers,
 		RunE:              func(c *cobra.Command, args []string) error { return o.run(c.Context(), args) },
@@ -87,6 +89,7 @@ func (o *forgetOptions) run(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
+	o.byAge = o.olderThan > 0
 	res, err := o.carryOut(ctx, cl, p)
 	if err != nil || res == nil || o.guard <= 0 || p.Pending() == 0 {
 		return err

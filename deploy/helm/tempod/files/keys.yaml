@@ -257,7 +257,7 @@ keys:
       min_ready_duration: duration
       num_tokens: number
       observe_period: duration
-      port: any
+      port: number
       ring:
         auto_forget_unhealthy_periods: number
         excluded_zones: any
@@ -279,7 +279,11 @@ keys:
     partition_ring: any
     trace_idle_period: duration
   ingester_client: any
-  instance: {addr: any, id: any, zone: any}
+  instance:
+    addr: any
+    id: any
+    ports: {ingester: number, live_store: number, metrics_generator: number}
+    zone: any
   internal_server: any
   live_store:
     block_reclaim_grace: any
@@ -312,6 +316,7 @@ keys:
       auto_forget_unhealthy_periods: number
       heartbeat_period: duration
       heartbeat_timeout: duration
+      instance_port: number
       kvstore:
         consul: {acl_token: any, cas_retry_delay: any, consistent_reads: any, host: any, http_client_timeout: any, watch_burst_size: any, watch_rate_limit: any}
         etcd: {dial_timeout: any, endpoints: any, max_retries: any, password: any, tls_ca_path: any, tls_cert_path: any, tls_cipher_suites: any, tls_enabled: switch, tls_insecure_skip_verify: switch, tls_key_path: any, tls_min_version: any, tls_server_name: any, username: any}
@@ -456,6 +461,7 @@ keys:
       auto_forget_unhealthy_periods: number
       heartbeat_period: duration
       heartbeat_timeout: duration
+      instance_port: number
       kvstore:
         consul: {acl_token: any, cas_retry_delay: any, consistent_reads: any, host: any, http_client_timeout: any, watch_burst_size: any, watch_rate_limit: any}
         etcd: {dial_timeout: any, endpoints: any, max_retries: any, password: any, tls_ca_path: any, tls_cert_path: any, tls_cipher_suites: any, tls_enabled: switch, tls_insecure_skip_verify: switch, tls_key_path: any, tls_min_version: any, tls_server_name: any, username: any}

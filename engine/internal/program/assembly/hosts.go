@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"sync/atomic"
+
+	"github.com/ringctl/ringctl/engine/internal/program/config"
 )
 
 // hosts lists the names under which a listener responds. An entry that starts with "*." stands for all subdomains.
@@ -44,7 +46,8 @@ func (e *Engine) checkHosts(next http.Handler) http.Handler {
 	if addr, _ := e.http.Addr().(*net.TCPAddr); len(allowed) == 0 && !addr.IP.IsLoopback() {
 		return next
 	}
-	known := slices.Concat(ownHosts(), allowed, hosts{e.cfg.Instance.Addr})
+	announced, _ := config.Announced(&e.cfg)
+	known := slices.Concat(ownHosts(), allowed, hosts{announced})
 	var logged atomic.Bool
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch {

@@ -81,6 +81,7 @@ func (e *Engine) describeNode(settings string, leases []ringapi.Lease) ringapi.N
 		n.Queries = e.frontend.Failures()
 	}
 	e.describeChecks(&n)
+	n.Now = time.Now().UTC()
 	if r := e.replicas[peer.RoleLiveStore]; r != nil {
 		n.NotUploaded = r.Store().NotUploadedBytes()
 	}

@@ -1,6 +1,15 @@
 package assembly
 
-import "net"
+import (
+	"cmp"
+	"context"
+	"log/slog"
+	"net"
+	"slices"
+	"time"
+
+	"github.com/ringctl/ringctl/engine/internal/program/config"
+)
 
 // reachableHost returns the host that a process without gossip registers in the rings: the one it listens on, or else an
 // address of the machine, preferably a private one of IPv4. It is "" if the machine has none.
@@ -19,4 +28,64 @@ func reachableHost(listen string, own []net.Addr) string {
 		}
 	}
 	return host
+}
+
+// machineAddrs returns the addresses of a network interface, or of all if the name is empty. It returns none after an
+// error.
+func machineAddrs(name string) []net.Addr {
+	if name == "" {
+		all, _ := net.InterfaceAddrs()
+		return all
+	}
+	i, err := net.InterfaceByName(name)
+	if err != nil {
+		return nil
+	}
+	addrs, _ := i.Addrs()
+	return addrs
+}
+
+// resolveHost returns the IP addresses of a host, or none after an error.
+func resolveHost(host string) []net.IP {
+	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
+	defer cancel()
+	ips, _ := net.DefaultResolver.LookupIP(ctx, "ip", host)
+	return ips
+}
+
+// chooseHosts returns the configured host for the rings, and the IP address that gossip advertises. Each is "" if the
+// usual choice applies.
+//
+// Gossip follows the host of the rings only to an address of this machine on which it listens. Another address belongs
+// to a proxy or to NAT, which may not forward the gossip port.
+func chooseHosts(
+	cfg *config.Config, addrsOf func(name string) []net.Addr, resolve func(string) []net.IP, log *slog.Logger,
+) (inRings, inGossip string) {
+	inRings, _ = config.Announced(cfg)
+	inGossip = cfg.Memberlist.AdvertiseAddr
+	isOpen := func(listen string) bool { return listen == "" || net.ParseIP(listen).IsUnspecified() }
+	names := cfg.Instance.InterfaceNames
+	if inRings == "" && len(names) > 0 && isOpen(cmp.Or(cfg.Server.GRPCAddress, cfg.ListenHost())) {
+		for _, name := range names {
+			inRings = cmp.Or(inRings, reachableHost("", addrsOf(name)))
+		}
+		if inRings == "" {
+			log.Warn("no interface of instance.interface_names has an address, so another address is announced",
+				"names", names)
+		}
+	}
+	isBound := slices.ContainsFunc(cfg.Memberlist.BindAddr, func(a string) bool { return !isOpen(a) })
+	if inRings == "" || inGossip != "" || isBound || !cfg.Clustered() || !gossips(cfg) {
+		return inRings, inGossip
+	}
+	own := addrsOf("")
+	for _, ip := range resolve(inRings) {
+		isAt := func(a net.Addr) bool { n, ok := a.(*net.IPNet); return ok && n.IP.Equal(ip) }
+		if ip.IsGlobalUnicast() && slices.ContainsFunc(own, isAt) {
+			return inRings, ip.String()
+		}
+	}
+	log.Info("instance.addr is not the address of a network interface here, so gossip announces another address; "+
+		"if other nodes cannot reach that one, set memberlist.advertise_addr", "addr", inRings)
+	return inRings, ""
 }

@@ -62,9 +62,10 @@ func hasLongHeartbeatTimeouts(cfg *config.Config) bool {
 func openRings(cfg *config.Config, grpcPort int, certs *security.Source, ready *readiness, log *slog.Logger, reg prometheus.Registerer) (*rings, error) {
 	r := &rings{cfg: cfg, tls: certs, log: log, reg: reg, ready: ready, memory: memkv.New(), stores: map[string]kv.Store{},
 		instances: map[string]*membership.Watcher{}, partitions: map[string]*membership.PartitionWatcher{}}
-	host := cfg.Instance.Addr
+	host, advertised := chooseHosts(cfg, machineAddrs, resolveHost, log)
 	if gossips(cfg) {
 		mc := cfg.Memberlist
+		mc.AdvertiseAddr = advertised
 		if !cfg.Clustered() {
 			mc.BindAddr = []string{config.Loopback()}
 		}
@@ -88,7 +89,8 @@ func openRings(cfg *config.Config, grpcPort int, certs *security.Source, ready *
 		own, _ := net.InterfaceAddrs() // without them, only this machine reaches the process
 		host = reachableHost(cmp.Or(cfg.Server.GRPCAddress, cfg.ListenHost()), own)
 	}
-	r.addr = net.JoinHostPort(cmp.Or(host, config.Loopback()), strconv.Itoa(grpcPort))
+	_, port := config.Announced(cfg)
+	r.addr = net.JoinHostPort(cmp.Or(host, config.Loopback()), strconv.Itoa(cmp.Or(port, grpcPort)))
 	return r, nil
 }
 

@@ -53,7 +53,12 @@ type Config struct {
 type InstanceConfig struct {
 	ID   string `yaml:"id"`   // default: the host name
 	Zone string `yaml:"zone"` // availability zone; replicas of a span go to different zones
-	Addr string `yaml:"addr"` // host at which other nodes reach this process; default: the advertised gossip address, or one of this machine
+	// Addr is the HOST or HOST:PORT at which other nodes call this process. If it is an address of this machine, gossip
+	// advertises it too. Default: the advertised gossip address, or one of this machine.
+	Addr string `yaml:"addr"`
+	// InterfaceNames selects the address by network interface, if addr has no host. The first with an address counts.
+	InterfaceNames []string       `yaml:"interface_names"`
+	Ports          AnnouncedPorts `yaml:"ports"`
 }
 
 // ServerConfig configures the listeners for the HTTP API and for other nodes.

@@ -26,6 +26,7 @@ func (c *Config) Validate() error {
 		p.oneOf("target", strings.TrimSpace(t), Targets()...)
 	}
 	p.check(c.Instance.ID != "", "instance.id is empty; set it to a name that no other process of the cluster has")
+	c.validateAddress(&p)
 	p.port("server.http_listen_port", c.Server.HTTPPort)
 	p.port("server.grpc_listen_port", c.Server.GRPCPort)
 	p.endpoint("server.admin_listen_address", c.Server.AdminAddress)
