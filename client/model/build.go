@@ -553,6 +553,25 @@ func (s *Snapshot) missingRings() string {
 	if len(s.Rings) == 0 && len(s.PartitionRings) == 0 {
 		return "the state contains no ring"
 	}
+	if name := s.absentWriteRing(); name != "" {
+		return "the distributors know no ring " + name + ", so they have nowhere to write"
+	}
+	return ""
+}
+
+// absentWriteRing returns the name of a gossiped ring to which a distributor writes, if no ring of the view takes
+// writes. tempod's distributors report that themselves.
+func (s *Snapshot) absentWriteRing() string {
+	if len(s.PartitionRings) > 0 || slices.ContainsFunc(s.Rings, func(r Ring) bool { return r.spec().TakesWrites }) {
+		return ""
+	}
+	for _, p := range s.Probes().running("distributor") {
+		for _, spec := range product.Named(p.Product).Rings {
+			if p.Report == nil && spec.TakesWrites && p.Config.Ring(spec.Key).Text("kvstore.store") == "memberlist" {
+				return spec.Name
+			}
+		}
+	}
 	return ""
 }
 

@@ -122,9 +122,14 @@ func (w *Worker) jobs(tenantID string, now time.Time) []compactor.Job {
 
 // plan returns the merges of a tenant that are due at a time, of all workers. Settling comes last.
 func (w *Worker) plan(tenantID string, now time.Time) []compactor.Job {
+	return w.planWithin(w.mergeBytes(), tenantID, now)
+}
+
+// planWithin is plan for disks with room for a merge of some bytes.
+func (w *Worker) planWithin(room int64, tenantID string, now time.Time) []compactor.Job {
 	rules, merge := w.tenantConfig(tenantID)
 	h := w.tenantBlocks(tenantID)
-	rules.MaxBytes = min(rules.MaxBytes, w.mergeBytes())
+	rules.MaxBytes = min(rules.MaxBytes, room)
 	if !merge || h.ReadError != nil || rules.MaxBytes <= 0 {
 		return nil
 	}

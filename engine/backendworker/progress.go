@@ -1,6 +1,7 @@
 package backendworker
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -23,8 +24,23 @@ func (w *Worker) MaintenanceFails() bool {
 	return last != nil && (last.failed || time.Since(last.ended) > w.cfg.Every+longestCycle)
 }
 
-// MergesFail reports whether the merges hang, or whether a needed merge has failed twice or found the disk full.
+// waitsForSpace reports whether a merge is due, but no merge fits on the disks. A lack that the retention by free space
+// is about to end does not count.
+func (w *Worker) waitsForSpace() bool {
+	if blocks := w.cfg.BucketDisk.Recent(); w.mergeBytes() > 0 || (blocks.KeepPercent > 0 && blocks.Spare() <= 0) {
+		return false
+	}
+	return slices.ContainsFunc(w.tenants(), func(id string) bool {
+		due := w.planWithin(math.MaxInt64, id, w.cfg.Now())
+		return slices.ContainsFunc(due, func(j compactor.Job) bool { return w.owner.Owns(j.Hash()) })
+	})
+}
+
+// MergesFail reports whether the merges hang, or whether a needed merge has failed twice or lacks disk space.
 func (w *Worker) MergesFail() bool {
+	if w.waitsForSpace() {
+		return true
+	}
 	stuck := map[uint32]bool{}
 	w.mu.Lock()
 	for hash, job := range w.failed {

@@ -218,3 +218,22 @@ func TestEvictionNeedsItsReasonWhenItIsDue(t *testing.T) {
 		}
 	}
 }
+
+func TestMergesThatWaitForSpaceAreReported(t *testing.T) {
+	d := newSmallDisk(t, 0, compactor.Config{Settle: time.Second})
+	d.others = 190
+	d.expect(time.Minute, "t", 0, 0)
+	if d.w.MergesFail() {
+		t.Error("got failing merges without any block")
+	}
+	d.upload("t", 5)
+	d.expect(3*time.Hour, "t", 5, 5)
+	if !d.w.MergesFail() {
+		t.Error("got no failure, although five blocks wait for space")
+	}
+	d.others = 0
+	d.expect(time.Minute, "t", 5, 5)
+	if d.w.MergesFail() || !d.w.MergeOne(t.Context()) {
+		t.Error("got a failure or no merge, although there is space again")
+	}
+}

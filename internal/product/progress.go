@@ -20,9 +20,14 @@ type Sign struct {
 	After Wait
 	// The work has stalled if the counter Failed grows while the counter Done does not.
 	Done, Failed Series
-	// Queue is set if Done grows every second while this gauge is above zero. A stall then shows within seconds, even
-	// if the attempts are a minute apart.
+	// DoneCountsFailures is true if a failed attempt can also raise Done.
+	DoneCountsFailures bool
+	// Queue is set if Done usually grows within seconds while this gauge is above zero, so that a second reading is
+	// worth the wait. A queue that stands still proves nothing: its entries may need no work.
 	Queue Series
+	// Per is a label whose values stand for separate tasks. Each is judged alone, because a task with nothing to do
+	// always succeeds.
+	Per string
 	// Text describes the stall, and Source cites the files of the product.
 	Text, Source string
 }
@@ -57,9 +62,14 @@ var (
 var tempoSigns = []Sign{
 	tempoFlushes("ingester", "tempo_ingester_", "modules/ingester/flush.go"),
 	tempoFlushes("all", "tempo_live_store_local_", "modules/livestore/complete_block_lifecycle.go"),
-	{Work: ringapi.WorkMerges, Roles: tempoCompactors, Text: "compactions fail",
+	// A backend worker exports this counter of errors too, but never raises it. Its scheduler counts the failures.
+	{Work: ringapi.WorkMerges, Roles: compactors, Text: "compactions fail",
 		Done: series("tempodb_compaction_blocks_total"), Failed: series("tempodb_compaction_errors_total"),
 		Source: "tempodb/compactor.go"},
+	{Work: ringapi.WorkMerges, Roles: []string{"backend-scheduler"}, Text: "compactions fail",
+		Done:   series("tempo_backend_scheduler_jobs_completed_total", "job_type", "JOB_TYPE_COMPACTION"),
+		Failed: series("tempo_backend_scheduler_jobs_failed_total", "job_type", "JOB_TYPE_COMPACTION"),
+		Source: "modules/backendscheduler/backendscheduler.go"},
 	{Work: ringapi.WorkRetention, Roles: tempoCompactors, Text: "expired blocks cannot be deleted",
 		Done: series("tempodb_retention_deleted_total"), Failed: series("tempodb_retention_errors_total"),
 		Source: "tempodb/retention.go"},
@@ -83,7 +93,7 @@ var lokiSigns = []Sign{
 		Done: series("loki_ingester_chunks_flushed_total"), Failed: series("loki_ingester_chunks_flush_failures_total"),
 		Queue: series("loki_ingester_flush_queue_length"), Source: "pkg/ingester/flush.go"},
 	byStatus(lokiIndexUploads.Metric, Sign{Work: ringapi.WorkUploads, Roles: ingesters, Text: "uploads of the index fail",
-		Source: "pkg/storage/stores/shipper/indexshipper/uploads/table_manager.go"}),
+		Per: "component", Source: "pkg/storage/stores/shipper/indexshipper/uploads/table_manager.go"}),
 	byStatus("loki_boltdb_shipper_compact_tables_operation_total", Sign{Work: ringapi.WorkMerges, Roles: compactors,
 		Text: "compactions of the index fail", Source: "pkg/compactor/metrics.go"}),
 	byStatus("loki_compactor_apply_retention_operation_total", Sign{Work: ringapi.WorkRetention, Roles: compactors,
@@ -101,7 +111,7 @@ var blockSigns = slices.Concat([]Sign{
 		After:  Wait{Plus: []Term{{Path: "blocks_storage.tsdb.ship_interval", Default: time.Minute, Times: 30}}},
 		Source: "pkg/ingester/ingester.go, pkg/ingester/user_tsdb.go"},
 	{Work: ringapi.WorkUploads, Roles: ingesters, Text: "the TSDB head cannot be written into blocks",
-		Done: series("cortex_ingester_tsdb_compactions_total"), Failed: cortexFailedCompactions,
+		Done: series("cortex_ingester_tsdb_compactions_total"), Failed: cortexFailedCompactions, DoneCountsFailures: true,
 		Source: "pkg/ingester/ingester.go, pkg/ingester/metrics.go"},
 },
 	compactorRuns(ringapi.WorkMerges, "runs", "cortex_compactor", 24*time.Hour, "compaction"),
@@ -110,11 +120,12 @@ var blockSigns = slices.Concat([]Sign{
 // compactorRuns returns the signs of a periodic task in the compactor of Cortex and Mimir.
 func compactorRuns(work ringapi.Work, counters, gauge string, longest time.Duration, task string) []Sign {
 	const source = "pkg/compactor/compactor.go, pkg/compactor/blocks_cleaner.go"
+	const per = "user_status" // Cortex cleans up active and deleted tenants apart
 	counters = "cortex_compactor_" + counters
 	return []Sign{
 		{Work: work, Roles: compactors, Done: series(counters + "_completed_total"),
-			Failed: series(counters + "_failed_total"), Text: "the " + task + " fails", Source: source},
+			Failed: series(counters + "_failed_total"), Text: "the " + task + " fails", Per: per, Source: source},
 		{Work: work, Roles: compactors, Since: series(gauge + "_last_successful_run_timestamp_seconds"),
-			After: fixed(longest), Text: "no " + task + " has succeeded", Source: source},
+			After: fixed(longest), Text: "no " + task + " has succeeded", Per: per, Source: source},
 	}
 }

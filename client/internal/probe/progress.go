@@ -3,6 +3,8 @@ package probe
 import (
 	"cmp"
 	"context"
+	"maps"
+	"regexp"
 	"slices"
 	"time"
 
@@ -24,15 +26,48 @@ const (
 // workSample is one reading of the signs of a process.
 type workSample struct {
 	at       time.Time
-	counters map[*product.Sign]workCount
+	counters map[task]workCount
 	progress []ringapi.Progress
 	// undecided is true if a second reading after progressPeriod would tell more.
 	undecided bool
 }
 
-// workCount has the counters of a sign.
+// task is a sign with one value of its label Per.
+type task struct {
+	*product.Sign
+	value string
+}
+
+// tasksOf returns the tasks that the metrics of a process show.
+func tasksOf(m transport.Metrics, p *model.Process) (out []task) {
+	for _, sign := range signsOf(p) {
+		if sign.Per == "" {
+			out = append(out, task{Sign: sign})
+			continue
+		}
+		for _, s := range slices.Concat(matching(m, sign.Done), matching(m, sign.Failed), matching(m, sign.Since)) {
+			if t := (task{sign, s.Labels[sign.Per]}); !slices.Contains(out, t) {
+				out = append(out, t)
+			}
+		}
+	}
+	return out
+}
+
+// narrow returns the part of some series of its sign that belongs to a task.
+func (t task) narrow(all product.Series) product.Series {
+	if t.Per == "" {
+		return all
+	}
+	labels := map[string]string{t.Per: regexp.QuoteMeta(t.value)}
+	maps.Copy(labels, all.Labels)
+	all.Labels = labels
+	return all
+}
+
+// workCount has the counters of a task.
 type workCount struct {
-	done, failed, queue float64
+	done, failed float64
 	// forgiven is the number of failures that may have come before the last success. settled is true if they all have.
 	forgiven float64
 	settled  bool
@@ -99,9 +134,9 @@ const (
 
 // workOf judges each kind of work of a process. The result omits the work that the metrics leave open.
 func workOf(m transport.Metrics, p *model.Process, before workSample, now time.Time) workSample {
-	out := workSample{at: now, counters: map[*product.Sign]workCount{}}
+	out := workSample{at: now, counters: map[task]workCount{}}
 	states, evidence := map[ringapi.Work]signState{}, map[ringapi.Work]string{}
-	for _, sign := range signsOf(p) {
+	for _, sign := range tasksOf(m, p) {
 		state, text := excessState(m, sign.If), sign.Text
 		switch {
 		case sign.Done.Metric != "":
@@ -147,8 +182,8 @@ func excessState(m transport.Metrics, conditions []product.Excess) signState {
 }
 
 // agedState judges a gauge with a time. A process that has just started gets the whole wait to catch up.
-func agedState(m transport.Metrics, sign *product.Sign, p *model.Process, now time.Time) (signState, time.Duration) {
-	series := matching(m, sign.Since)
+func agedState(m transport.Metrics, sign task, p *model.Process, now time.Time) (signState, time.Duration) {
+	series := matching(m, sign.narrow(sign.Since))
 	limit, _ := sign.After.In(p.Config)
 	if len(series) == 0 || limit == 0 {
 		return notExported, 0
@@ -164,19 +199,23 @@ func agedState(m transport.Metrics, sign *product.Sign, p *model.Process, now ti
 // countedState judges counters of successes and failures, and keeps them for the next reading.
 //
 // Counters do not say when they have grown. So the failures in a first reading are evidence only if nothing has ever
-// succeeded. Otherwise the work is in doubt until one of the counters moves, or until a queue stands still.
-func (s *workSample) countedState(m transport.Metrics, sign *product.Sign, earlier workSample) signState {
+// succeeded. Otherwise the work is in doubt until one of the counters moves.
+func (s *workSample) countedState(m transport.Metrics, sign task, earlier workSample) signState {
 	const fewestFailures = 2 // a single failure is normal, and is retried
-	done, hasDone := sumOf(m, sign.Done)
-	failed, hasFailed := sumOf(m, sign.Failed)
+	done, hasDone := sumOf(m, sign.narrow(sign.Done))
+	failed, hasFailed := sumOf(m, sign.narrow(sign.Failed))
 	queue, _ := sumOf(m, sign.Queue)
 	before, follows := earlier.counters[sign]
 	follows = follows && done >= before.done && failed >= before.failed // otherwise the process has restarted
-	still := follows && done == before.done
-	now := workCount{done: done, failed: failed, queue: queue}
-	if still {
-		now.forgiven, now.settled = before.forgiven, before.settled
-	} else if done > 0 {
+	if !follows {
+		before = workCount{}
+	}
+	successes := done - before.done
+	if sign.DoneCountsFailures {
+		successes -= failed - before.failed
+	}
+	now := workCount{done: done, failed: failed, forgiven: before.forgiven, settled: before.settled}
+	if successes > 0 || (!follows && done > 0) {
 		now.forgiven, now.settled = failed, follows
 	}
 	s.counters[sign] = now
@@ -185,7 +224,7 @@ func (s *workSample) countedState(m transport.Metrics, sign *product.Sign, earli
 		return notExported
 	case failed < fewestFailures:
 		return advancing
-	case failed-now.forgiven >= fewestFailures, still && min(queue, before.queue) > 0:
+	case failed-now.forgiven >= fewestFailures:
 		return stalled
 	case now.settled:
 		return advancing

@@ -32,6 +32,8 @@ type sample struct {
 	// traffic and queried are the difference from the reading before; nil if there was none.
 	traffic *ringapi.Traffic
 	queried *ringapi.Outcomes
+	// cluster names the processes that were ready at the time.
+	cluster string
 
 	tenants   tenantCounts
 	admission *ringapi.Admission // their difference
@@ -65,8 +67,12 @@ func (r *round) readTraffic(ctx context.Context) {
 	}
 	unready := slices.ContainsFunc(r.Processes, func(p *model.Process) bool { return p.NotReady != "" })
 	earlier := r.prober.Last().samples
+	cluster := r.readyProcesses()
 	samples := transport.Map(sampled, func(p *model.Process) sample {
-		return r.measure(ctx, p, earlier[p.URL], unready)
+		before := earlier[p.URL]
+		now := r.measure(ctx, p, before, unready)
+		now.remember(&before, cluster)
+		return now
 	})
 	r.samples = map[string]sample{}
 	for i, p := range sampled {
