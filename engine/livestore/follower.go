@@ -67,6 +67,7 @@ type Follower struct {
 	position atomic.Int64 // offset of the next record
 	newest   atomic.Int64 // timestamp of the last record, Unix ns
 	caughtUp atomic.Bool  // with what the log contained at the start
+	failure  atomic.Pointer[readFailure]
 
 	mu       sync.Mutex
 	section  spanlog.Section
@@ -93,6 +94,7 @@ func (f *Follower) Run(ctx context.Context) error {
 	running.Go(func() {
 		for ctx.Err() == nil {
 			if err := f.follow(ctx); err != nil && ctx.Err() == nil {
+				f.failure.Store(&readFailure{err, time.Now()})
 				f.log.Warn("cannot read the span log, retrying", "partition", f.cfg.Partition, "err", err)
 				_ = clock.Sleep(ctx, time.Second)
 			}
@@ -122,6 +124,7 @@ func (f *Follower) follow(ctx context.Context) error {
 	defer r.Close()
 	f.log.Info("reading the span log", "partition", f.cfg.Partition, "from", from, "end", s.End)
 	f.advance(from)
+	f.failure.Store(nil)
 	for {
 		f.caughtUp.CompareAndSwap(false, r.Position() >= s.End)
 		e, err := r.Next(ctx)
@@ -132,6 +135,7 @@ func (f *Follower) follow(ctx context.Context) error {
 			return errors.Join(err, f.forgetOffsets(ctx))
 		}
 		if err != nil { // the reader reconnects
+			f.failure.Store(&readFailure{err, time.Now()})
 			f.log.Warn("cannot read the span log", "partition", f.cfg.Partition, "err", err)
 			_ = clock.Sleep(ctx, time.Second)
 			continue
@@ -292,7 +296,27 @@ func (f *Follower) Holds(ctx context.Context, tenantID string, ids []trace.ID) (
 // Ready returns an error until the follower has read what the log contained when it started.
 func (f *Follower) Ready() error {
 	if !f.caughtUp.Load() {
-		return fmt.Errorf("reading partition %d of the span log, at offset %d", f.cfg.Partition, f.position.Load())
+		return cmp.Or(f.Readable(), f.store.Ready())
 	}
 	return f.store.Ready()
+}
+
+// readFailure is the last error in reading the log.
+type readFailure struct {
+	err error
+	at  time.Time
+}
+
+// failureLasts is the time for which an error counts. An idle partition shows no success, but a lasting error repeats.
+const failureLasts = 5 * time.Second
+
+// Readable returns an error until the follower has caught up with the log, and while it fails to read it.
+func (f *Follower) Readable() error {
+	if last := f.failure.Load(); last != nil && time.Since(last.at) < failureLasts {
+		return fmt.Errorf("cannot read partition %d of the span log: %w", f.cfg.Partition, last.err)
+	}
+	if !f.caughtUp.Load() {
+		return fmt.Errorf("reading partition %d of the span log, at offset %d", f.cfg.Partition, f.position.Load())
+	}
+	return nil
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/support/slowlock"
 	"github.com/ringctl/ringctl/engine/kv"
 	"github.com/ringctl/ringctl/engine/partition"
+	"github.com/ringctl/ringctl/internal/clock"
 )
 
 // Partition maintains one partition and its owner entry, and watches the ring like a [PartitionWatcher].
@@ -130,8 +131,23 @@ func (p *Partition) loop(ctx context.Context) {
 		}
 		p.reconcile(ctx, reconcileMain, partitionState.reconcile)
 		p.reconcile(ctx, reconcileOther, partitionState.cleanUp)
-		timer.Reset(p.cfg.PollInterval)
+		timer.Reset(p.awaitReadable(ctx, p.cfg.PollInterval))
 	}
+}
+
+// readablePoll is the time between two checks of a partition whose activation waits for it to be readable.
+const readablePoll = 100 * time.Millisecond
+
+// awaitReadable spends a pause on waiting for a partition that is held back, and returns the rest of the pause. Without
+// it, a new cluster would refuse writes for a whole poll interval.
+func (p *Partition) awaitReadable(ctx context.Context, pause time.Duration) time.Duration {
+	for ; p.state.heldBack && pause > 0 && clock.Sleep(ctx, readablePoll) == nil; pause -= readablePoll {
+		if p.cfg.Readable() == nil {
+			p.state.heldBack = false
+			return 0
+		}
+	}
+	return pause
 }
 
 // reconcile executes one step and counts it.
@@ -164,6 +180,7 @@ func (p *Partition) apply(ctx context.Context, step partitionStep) error {
 	before := p.state
 	before.create, before.removeOwner, before.retire = p.createsPartition(), p.removesOwner(), p.retired.Load()
 	before.unused = p.cfg.Unused != nil && p.cfg.Unused()
+	before.unreadable = p.cfg.Readable != nil && p.cfg.Readable() != nil
 	if p.cfg.Instances != nil {
 		before.instances = p.cfg.Instances()
 	}

@@ -45,6 +45,9 @@ type PartitionConfig struct {
 	// Unused reports whether no tenant uses the partitions of the ring. A partition then disappears with its last
 	// owner, unless it is INACTIVE or locked. Nil: they are in use.
 	Unused func() bool
+	// Readable returns an error while this owner could not serve the partition's data. The owner then does not activate
+	// the partition. It must not block. Nil: it always can.
+	Readable func() error
 	// MarkerFile stores across restarts that a downscale is prepared, see [Partition.PrepareDownscale].
 	// Empty: not stored.
 	MarkerFile string

@@ -16,11 +16,14 @@ type partitionState struct {
 	removeOwner bool // remove the owner at shutdown
 	retire      bool // remove the partition with its last owner
 	unused      bool // see PartitionConfig.Unused
+	unreadable  bool // see PartitionConfig.Readable
 
 	seen          bool                // the partition was in the ring before
 	last          partition.Partition // as last seen
 	owned         bool                // the owner entry was written before
 	missingLogged bool                // the missing partition was logged
+	wakes         bool                // the partition has been INACTIVE since the start, and is to be activated
+	heldBack      bool                // the activation waits only for the partition to be readable
 
 	instances     *ring.Ring           // the owners' instance ring; nil: unknown
 	missingOwners map[string]time.Time // owners without instance, with the time of detection; immutable
@@ -32,6 +35,7 @@ type partitionState struct {
 func (s partitionState) reconcile(d *partition.Desc, now time.Time) (partitionState, effect, error) {
 	var e effect
 	id := s.cfg.Partition
+	s.heldBack = false
 	if ok, err := s.ensurePartition(d, now, &e); !ok || err != nil {
 		return s, e, err
 	}
@@ -39,7 +43,7 @@ func (s partitionState) reconcile(d *partition.Desc, now time.Time) (partitionSt
 	s.ensureOwner(d, now, &e)
 	s.recordChange(d.Partitions[id], &e)
 	if p := d.Partitions[id]; p.State == partition.Pending && !p.StateChangeLocked && s.enoughOwners(d, now) {
-		if changed, err := partition.ChangeState(d, id, partition.Active, now); err == nil && changed {
+		if s.activate(d, now) {
 			e.changed = true
 			e.record(EventPromoted, partitionLabel(id), "owners", len(ownersOf(d, id)))
 		}
@@ -51,13 +55,25 @@ func (s partitionState) reconcile(d *partition.Desc, now time.Time) (partitionSt
 // reactivate activates an INACTIVE partition at the start, if so configured.
 func (s *partitionState) reactivate(d *partition.Desc, now time.Time, e *effect) {
 	id := s.cfg.Partition
-	if s.seen || !s.cfg.ActivateOnStartup || d.Partitions[id].State != partition.Inactive {
+	s.wakes = (s.wakes || !s.seen) && s.cfg.ActivateOnStartup && d.Partitions[id].State == partition.Inactive
+	if !s.wakes {
 		return
 	}
-	if changed, err := partition.ChangeState(d, id, partition.Active, now); err == nil && changed { // not if it is locked
+	if s.activate(d, now) {
 		e.changed = true
 		e.record(EventPromoted, partitionLabel(id), "was", partition.Inactive.String())
 	}
+	s.wakes = s.heldBack
+}
+
+// activate makes the partition ACTIVE and returns true, unless it is locked or this owner cannot read it.
+func (s *partitionState) activate(d *partition.Desc, now time.Time) bool {
+	if s.unreadable {
+		s.heldBack = true
+		return false
+	}
+	changed, err := partition.ChangeState(d, s.cfg.Partition, partition.Active, now)
+	return err == nil && changed
 }
 
 // recordChange records changes that other processes made to the partition: they start and stop its writes.

@@ -68,9 +68,18 @@ const replicas = 3
 // ErrNoTopic reports that the topic does not exist and was not created.
 var ErrNoTopic = errors.New("the topic is missing")
 
-// Prepare creates the topic if it does not exist, and adopts its limit of size. It changes nothing else on the
-// brokers. Calling it again notices a topic that was changed or lost.
+// Prepare is [Client.PrepareTopic] for readers. It also waits until the progress of the block-builders can be read,
+// which takes a permission on their group.
 func (c *Client) Prepare(ctx context.Context) error {
+	if err := c.PrepareTopic(ctx); err != nil {
+		return err
+	}
+	return c.awaitCoordinator(ctx)
+}
+
+// PrepareTopic creates the topic if it does not exist, and adopts its limit of size. It changes nothing else on the
+// brokers. Calling it again notices a topic that was changed or lost.
+func (c *Client) PrepareTopic(ctx context.Context) error {
 	cluster, err := c.admin.Metadata(ctx, c.cfg.Topic)
 	if err != nil {
 		return fmt.Errorf("kafka: %w", err)
@@ -82,7 +91,7 @@ func (c *Client) Prepare(ctx context.Context) error {
 				c.log.Warn("each partition of the Kafka topic is on one broker only: losing that broker loses acknowledged spans", "topic", c.cfg.Topic)
 			})
 		}
-		return errors.Join(c.adopt(ctx, topic.ID), c.awaitCoordinator(ctx))
+		return c.adopt(ctx, topic.ID)
 	}
 	if !c.cfg.CreateTopic {
 		return fmt.Errorf("kafka: topic %s: %w: %w; create it or set ingest.kafka.auto_create_topic_enabled", c.cfg.Topic, ErrNoTopic, topic.Err)
@@ -93,7 +102,7 @@ func (c *Client) Prepare(ctx context.Context) error {
 	if err != nil && !errors.Is(err, kerr.TopicAlreadyExists) {
 		return fmt.Errorf("kafka: %w: create topic %s: %w", ErrNoTopic, c.cfg.Topic, err)
 	}
-	return errors.Join(c.adopt(ctx, created.ID), c.awaitCoordinator(ctx))
+	return c.adopt(ctx, created.ID)
 }
 
 // awaitCoordinator waits until offsets can be read. A new Kafka cluster creates its topic for them at the first attempt.

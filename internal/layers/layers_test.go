@@ -80,7 +80,8 @@ var layers = map[string]string{
 	"engine/internal/storage/identity":  "engine/bucket",
 	"engine/internal/transport/multikv": "internal/clock engine/kv engine/ring engine/partition", // a ring in two stores
 	"engine/kv/kvtest":                  "engine/kv engine/ring engine/partition",
-	"engine/membership":                 "engine/naming engine/metric engine/ring engine/partition engine/kv engine/ringapi engine/durable", // errors and audit records of the admin API
+	"engine/membership": "engine/naming engine/metric engine/ring engine/partition engine/kv" +
+		" internal/clock engine/ringapi engine/durable", // errors and audit records of the admin API
 	"engine/peer":                       "internal/clock engine/panics engine/trace engine/columnar engine/traceql engine/peer/peerpb engine/internal/support/querycost" + queries,
 	"engine/internal/support/awsauth":   "",
 	"engine/internal/support/azureauth": "",

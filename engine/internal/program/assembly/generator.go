@@ -76,7 +76,7 @@ func (e *Engine) generatorGroup() (join func() (generator.SpanLog, error), err e
 	c := spanlog.GroupConfig{Group: generatorGroup(&e.cfg), Member: e.cfg.Instance.ID,
 		Assigned: e.generator.Assigned, Release: e.generator.Release}
 	if e.cfg.Generator.RingMode == config.RingModeGenerator {
-		owned, err := e.rings.ownPartition(config.RingGenerators, nil)
+		owned, err := e.rings.ownPartition(config.RingGenerators, nil, nil)
 		if err != nil {
 			return nil, err
 		}

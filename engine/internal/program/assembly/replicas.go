@@ -87,11 +87,13 @@ func (e *Engine) openLiveStore() error {
 	if err != nil {
 		return err
 	}
-	if owned, err = e.rings.ownPartition(config.RingPartitions, func() bool { return e.partitionsUnused(store) }); err != nil {
+	var follower replica.Follower
+	owned, err = e.rings.ownPartition(config.RingPartitions, func() bool { return e.partitionsUnused(store) },
+		func() error { return e.readable(follower) })
+	if err != nil {
 		return err
 	}
-	follower, err := e.openFollower(owned.ID())
-	if err != nil {
+	if follower, err = e.openFollower(owned.ID()); err != nil {
 		return err
 	}
 	owners := livestore.NewOwners(owned.ID(), owned.Ring, instance.Ring)

@@ -239,9 +239,9 @@ func (r *rings) watchPartitions(name string) (*membership.PartitionWatcher, erro
 	return w, nil
 }
 
-// ownPartition makes this process an owner of its partition. It must come after join of the owners' ring. unused may be nil,
-// see [membership.PartitionConfig].
-func (r *rings) ownPartition(name string, unused func() bool) (*membership.Partition, error) {
+// ownPartition makes this process an owner of its partition. It must come after join of the owners' ring. The
+// functions may be nil, see [membership.PartitionConfig].
+func (r *rings) ownPartition(name string, unused func() bool, readable func() error) (*membership.Partition, error) {
 	s := config.RingNamed(name)
 	store, err := r.store(s)
 	if err != nil {
@@ -256,7 +256,7 @@ func (r *rings) ownPartition(name string, unused func() bool) (*membership.Parti
 	}
 	pc.Key, pc.Name, pc.OwnerID = s.StoreKey(r.cfg), name, r.cfg.Instance.ID
 	pc.MinOwners, pc.MinOwnersDuration, pc.DeleteInactiveAfter = c.MinOwners, c.MinOwnersFor, c.DeleteInactiveAfter
-	pc.ActivateOnStartup, pc.Unused = c.ActivateOnStartup, unused
+	pc.ActivateOnStartup, pc.Unused, pc.Readable = c.ActivateOnStartup, unused, readable
 	pc.PollInterval = min(pc.PollInterval, max(config.RingNamed(s.Owners).Instances(r.cfg).HeartbeatPeriod, time.Second))
 	pc.Instances = r.instances[s.Owners].Ring
 	p, err := membership.NewPartition(pc, store, r.log, r.reg)

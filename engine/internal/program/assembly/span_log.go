@@ -41,7 +41,15 @@ func (e *Engine) openSpanLog() (err error) {
 		return err
 	}
 	e.closers = append(e.closers, e.spans.Close)
-	w := &topicWatcher{spans: e.spans, log: e.log, problem: fmt.Errorf("waiting for Kafka at %s", e.cfg.Ingest.Kafka.Address)}
+	w := &topicWatcher{log: e.log, address: e.cfg.Ingest.Kafka.Address}
+	switch {
+	case e.cfg.Has(config.TargetLiveStore), e.cfg.Has(config.TargetBuilder):
+		w.prepare = e.spans.Prepare
+	case e.cfg.Has(config.TargetDistributor), e.cfg.Has(config.TargetGenerator):
+		w.prepare = e.spans.PrepareTopic
+	default: // the process uses Kafka only to describe it to ringctl
+		return nil
+	}
 	e.readyForKafka("span log", w.ready)
 	e.services = append(e.services, service{"span log", w.run})
 	return nil
@@ -52,6 +60,15 @@ func (e *Engine) readyForKafka(name string, check func() error) {
 	if e.cfg.Distributor.WritePath == config.PathKafka {
 		e.ready.add(name, check)
 	}
+}
+
+// readable returns an error while a live-store cannot read its partition from Kafka. If most tenants write to the
+// partitions directly, they must not depend on Kafka.
+func (e *Engine) readable(follower replica.Follower) error {
+	if f, ok := follower.(*livestore.Follower); ok && e.cfg.Distributor.WritePath != config.PathPartitions {
+		return f.Readable()
+	}
+	return nil
 }
 
 // openFollower lets a live-store read its partition of the span log. It returns nil without one.
