@@ -3180,6 +3180,8 @@ components:
             properties:
               addr:
                 type: string
+              effectiveOwnershipPercent:
+                type: number
               health:
                 type: string
               heartbeat:
@@ -3226,6 +3228,7 @@ components:
               - readOnly
               - readOnlyUpdated
               - numTokens
+              - effectiveOwnershipPercent
               - ownershipPercent
             type: object
           type:
