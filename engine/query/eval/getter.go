@@ -324,9 +324,11 @@ func (s *Scan) TraceGetter(i traceql.Intrinsic) (func(t uint32) Value, error) {
 	return func(t uint32) Value { return rootValue(sum.RootService(t)) }, nil
 }
 
+// rootValue returns the empty string for a trace without a root, as Tempo does. So such a trace stays in a breakdown
+// by root service, whose query has the condition rootServiceName != nil.
 func rootValue(b []byte) Value {
 	if b == nil {
-		return Value{}
+		b = []byte{}
 	}
 	return StringValue(b)
 }

@@ -562,7 +562,7 @@ func intrinsic(i traceql.Intrinsic, s *span) any {
 				return name
 			}
 		}
-		return nil
+		return ""
 	case traceql.EventName:
 		return gather(s.events, func(e nestedModel) any { return e.name })
 	case traceql.EventTimeSinceStart:
