@@ -3,6 +3,7 @@ package topology
 import (
 	"cmp"
 	"net"
+	"net/netip"
 	"net/url"
 	"regexp"
 	"strings"
@@ -29,6 +30,17 @@ type Peer struct {
 	// Name is the database, or the topic of a queue.
 	Name    string
 	IsQueue bool
+	// Beside is the service on whose own machine the peer runs; "" for a peer elsewhere. See [Peer.CalledBy].
+	Beside string
+}
+
+// CalledBy returns the peer as a dependency of a service. Each service has a localhost of its own, so a peer on that
+// host belongs to the service.
+func (p Peer) CalledBy(service string) Peer {
+	if ip, err := netip.ParseAddr(p.Host); p.Host == "localhost" || (err == nil && ip.IsLoopback()) {
+		p.Beside = service
+	}
+	return p
 }
 
 // String names the peer, as in "postgresql db:5432", "kafka orders" or "api.example.com"; "" if nothing is known.
@@ -41,6 +53,9 @@ func (p Peer) String() string {
 		where = p.Name
 	case p.Host != "" && p.Port != "":
 		where = net.JoinHostPort(p.Host, p.Port)
+	}
+	if p.Beside != "" && !p.IsQueue {
+		where += " of " + p.Beside
 	}
 	if system == where {
 		return where
@@ -74,6 +89,9 @@ func CallOf(kind, name string, attrs map[string]any) Call {
 	}
 	system := strings.ToLower(Text(attrs, "db.system.name", "db.system"))
 	c.Peer.System, c.Peer.Name = cmp.Or(currentSystems[system], system), Text(attrs, "db.namespace", "db.name")
+	if c.Peer == (Peer{}) && kind == "client" {
+		c.Peer.Alias = Text(attrs, "rpc.service")
+	}
 	c.Request = cmp.Or(Text(attrs, "db.query.text", "db.statement", "sql.query"), c.Request)
 	if c.Request == "" && attrs["rpc.method"] == nil {
 		c.Role = connectionRole(name)
@@ -82,8 +100,13 @@ func CallOf(kind, name string, attrs map[string]any) Call {
 }
 
 // currentSystems maps other spellings of databases to the values of the current conventions.
-var currentSystems = map[string]string{"postgres": "postgresql", "mssql": "microsoft.sql_server",
-	"oracle": "oracle.db", "db2": "ibm.db2", "dynamodb": "aws.dynamodb", "cosmosdb": "azure.cosmosdb"}
+var currentSystems = map[string]string{
+	"adabas": "softwareag.adabas", "cache": "intersystems.cache", "intersystems_cache": "intersystems.cache",
+	"cosmosdb": "azure.cosmosdb", "db2": "ibm.db2", "dynamodb": "aws.dynamodb", "firebird": "firebirdsql",
+	"h2": "h2database", "hanadb": "sap.hana", "informix": "ibm.informix", "ingres": "actian.ingres",
+	"maxdb": "sap.maxdb", "mssql": "microsoft.sql_server", "netezza": "ibm.netezza", "oracle": "oracle.db",
+	"postgres": "postgresql", "redshift": "aws.redshift", "spanner": "gcp.spanner",
+}
 
 func (c *Call) readAddress(attrs map[string]any) {
 	p := &c.Peer
@@ -99,7 +122,7 @@ func (c *Call) readAddress(attrs map[string]any) {
 		cluster := Text(attrs, "upstream_cluster.name", "upstream_cluster") // Istio: direction|port|subset|host
 		p.Host = cmp.Or(p.Host, cluster[strings.LastIndex(cluster, "|")+1:], Text(attrs, "upstream_address"))
 	} else {
-		p.Host = cmp.Or(p.Host, p.IP, Text(attrs, "peer.address"))
+		p.Host = cmp.Or(p.Host, Text(attrs, "http.host"), p.IP, Text(attrs, "peer.address"))
 	}
 	if strings.Contains(p.Host, ":") {
 		if host, port, err := net.SplitHostPort(p.Host); err == nil {

@@ -25,6 +25,7 @@ var (
 	valueList       = regexp.MustCompile(Placeholder + `(?:, ?` + Placeholder + `)+`)
 	probe           = regexp.MustCompile(`(?i)(^|[ /._-])(health(z|y|[_-]?check)?|ready|readyz|readiness|livez|` +
 		`liveness|alive|ping|metrics|prometheus)($|[/.])`)
+	deliversMetrics = regexp.MustCompile(`^(HTTP )?(POST|PUT|PATCH|DELETE) .*(?i:metrics|prometheus)`)
 )
 
 // Fold replaces the IDs and literals in a span name: "GET /users/42" becomes "GET /users/<_>". A name that occurs
@@ -91,4 +92,7 @@ func Families(names []string) map[string]int {
 }
 
 // IsProbe reports whether an operation is a health check or a scrape, which goes on when a service does no work.
-func IsProbe(operation string) bool { return probe.MatchString(operation) }
+// A request that delivers metrics, such as POST /v1/metrics, is work.
+func IsProbe(operation string) bool {
+	return probe.MatchString(operation) && !deliversMetrics.MatchString(operation)
+}

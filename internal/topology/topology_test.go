@@ -58,6 +58,10 @@ func TestCalls(t *testing.T) {
 		{"client", "get", "db.system=redis db.statement=get", Ordinary, "redis", "redis"},
 		{"client", "pg-pool.connect", "db.system=postgresql", Pool, "postgresql", "postgresql"},
 		{"client", "Users/GetConnection", "rpc.method=GetConnection", Ordinary, "", ""},
+		{"client", "SELECT", "db.system=redshift", Ordinary, "aws.redshift", "aws.redshift"},
+		{"client", "GET", "http.host=pay.example:8080", Ordinary, "pay.example:8080", "pay.example:8080"},
+		{"client", "Charge", "rpc.service=shop.Pay rpc.method=Charge", Ordinary, "shop.Pay", "shop.Pay"},
+		{"client", "Charge", "rpc.service=shop.Pay server.address=pay", Ordinary, "pay", "pay"},
 		{"internal", "tls.connect", "", Connect, "", ""},
 		{"producer", "add jobs", "bullmq.queue.name=jobs", Send, "bullmq jobs", "bullmq"},
 		{"consumer", "poll", "messaging.system=kafka messaging.operation=receive", Receive, "kafka", "kafka"},
@@ -89,6 +93,28 @@ func TestDirectoryOnlyJoinsWhatIsUnambiguous(t *testing.T) {
 	for attributes, want := range spellings {
 		if got := NewDirectory(peers).Resolve(call("client", "query", attributes).Peer).String(); got != want {
 			t.Errorf("%s: got %s, want %s", attributes, got, want)
+		}
+	}
+}
+
+func TestEachServiceHasItsOwnLocalhost(t *testing.T) {
+	for host, want := range map[string]string{
+		"localhost": "redis localhost:6379 of cart", "127.0.0.1": "redis 127.0.0.1:6379 of cart", "cache": "redis cache:6379",
+	} {
+		peer := call("client", "get", "db.system=redis server.port=6379 server.address="+host).Peer
+		if got := peer.CalledBy("cart").String(); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestDeliveringMetricsIsNoProbe(t *testing.T) {
+	for operation, want := range map[string]bool{
+		"GET /metrics": true, "POST /grpc.health.v1.Health/Check": true,
+		"POST /v1/metrics": false, "PUT /metrics/job/a": false,
+	} {
+		if got := IsProbe(operation); got != want {
+			t.Errorf("%s: got %t, want %t", operation, got, want)
 		}
 	}
 }

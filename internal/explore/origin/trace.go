@@ -87,6 +87,7 @@ func Reduce(tree *tracetree.Trace, place topology.Place) *Trace {
 }
 
 func reduced(in *tracetree.Span, call topology.Call, zero time.Time) span {
+	call.Peer = call.Peer.CalledBy(in.Service)
 	s := span{id: in.ID, service: cmp.Or(in.Service, "nil"), name: topology.Fold(in.Name), fullName: in.Name,
 		kind: in.Kind, weight: max(in.Weight, 1), start: zero.Add(in.Offset - in.Skew), duration: in.Duration,
 		failed: in.Failed(), failsBelow: in.ErrorsBelow > 0, onPath: in.OnPath,
