@@ -26,7 +26,7 @@ func appendAttributes(b []byte, attrs []eval.Attribute) []byte {
 	if len(attrs) == 0 {
 		return b
 	}
-	return appendKeyValues(append(b, `,"attributes":`...), attrs)
+	return appendKeyValues(append(b, `,"attributes":`...), withPlainValues(attrs))
 }
 
 func appendKeyValues(b []byte, attrs []eval.Attribute) []byte {

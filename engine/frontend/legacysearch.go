@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/ringctl/ringctl/engine/traceql"
 )
 
 // tag is a condition of a search without TraceQL.
@@ -15,18 +17,8 @@ type tag struct{ key, value string }
 
 // searchQuery returns the TraceQL of a search: the parameter q, or the translation of the older parameters.
 func (p *params) searchQuery() string {
-	legacy := p.Get("tags") != "" || p.Get("minDuration") != "" || p.Get("maxDuration") != ""
-	if q := p.Get("q"); q != "" {
-		if legacy {
-			p.fail(badRequest("q cannot be combined with the older parameters tags, minDuration and maxDuration"))
-		}
-		return q
-	}
 	tags, err := parseLogfmt(p.Get("tags"))
 	p.invalid("tags", err)
-	if !legacy && p.seconds() == (timeRange{}) {
-		tags = p.otherTags()
-	}
 	var shortest, longest time.Duration
 	if text := p.Get("minDuration"); text != "" {
 		shortest, err = time.ParseDuration(text)
@@ -39,12 +31,42 @@ func (p *params) searchQuery() string {
 			p.invalid("maxDuration", errors.New("must be greater than minDuration"))
 		}
 	}
-	return legacyQuery(tags, shortest, longest)
+	if p.Get("q") == "" && len(tags) == 0 && p.seconds() == (timeRange{}) {
+		tags = p.otherTags()
+	}
+	q, err := combineSearch(p.Get("q"), tags, shortest, longest)
+	p.fail(err)
+	return q
+}
+
+// combineSearch returns the TraceQL of a search that has a query, the older parameters, or both.
+func combineSearch(q string, tags []tag, shortest, longest time.Duration) (string, error) {
+	switch {
+	case q == "":
+		return legacyQuery(tags, shortest, longest), nil
+	case len(tags) > 0:
+		return "", badRequest("q cannot be combined with the older parameter tags; write the tags as conditions in q")
+	case shortest <= 0 && longest <= 0:
+		return q, nil
+	}
+	parsed, err := traceql.Parse(q)
+	if err != nil || parsed.Pipeline == nil {
+		return q, nil //nolint:nilerr // the search reports what is wrong with the query
+	}
+	duration, err := traceql.Parse(legacyQuery(nil, shortest, longest))
+	if err != nil {
+		return "", err
+	}
+	parsed.Pipeline.Stages = append(parsed.Pipeline.Stages, duration.Pipeline.Stages...)
+	return parsed.String(), nil
 }
 
 // otherTags returns the parameters that the search does not know: the oldest clients send tags that way.
 func (p *params) otherTags() []tag {
-	known := []string{"q", "tags", "limit", "spss", "start", "end", "skip_ast_transformations"}
+	known := []string{
+		"q", "tags", "minDuration", "maxDuration", "limit", "spss", "start", "end", "since", "skip_ast_transformations",
+		partialParam, cursorParam,
+	}
 	var tags []tag
 	for key, values := range p.Values {
 		if key != "" && values[0] != "" && !slices.Contains(known, key) {

@@ -39,11 +39,12 @@ func traceMessage(t *search.Trace, padID bool) *tempopb.TraceSearchMetadata {
 	}
 	for i := range t.Sets {
 		set := &t.Sets[i]
-		out := &tempopb.SpanSet{Matched: uint32(set.Matched), Attributes: keyValues(set.Attrs)}
+		out := &tempopb.SpanSet{Matched: uint32(set.Matched), Attributes: keyValues(withPlainValues(set.Attrs))}
 		for k := range set.Spans {
 			span := &set.Spans[k]
 			out.Spans = append(out.Spans, &tempopb.Span{SpanID: hex.EncodeToString(span.ID[:]), Name: validText(span.Name),
-				StartTimeUnixNano: uint64(max(span.Start, 0)), DurationNanos: uint64(span.Duration), Attributes: keyValues(span.Attrs)})
+				StartTimeUnixNano: uint64(max(span.Start, 0)), DurationNanos: uint64(span.Duration),
+				Attributes: keyValues(withPlainValues(span.Attrs))})
 		}
 		m.SpanSets = append(m.SpanSets, out)
 	}

@@ -63,6 +63,29 @@ func (p *params) seconds() timeRange {
 	return timeRange{s * int64(time.Second), e * int64(time.Second)}
 }
 
+// window is seconds with the parameter since. Without start, the range is that long, and ends at end or now.
+func (p *params) window(now time.Time) timeRange {
+	w := p.seconds()
+	if p.Get("since") == "" {
+		return w
+	}
+	since, err := parseSince(p.Get("since"))
+	p.invalid("since", err)
+	if w.end == 0 && p.Get(cursorParam) != "" {
+		p.fail(badRequest("a cursor with since needs end too, because all pages must have the same time range"))
+	}
+	if w.end == 0 {
+		w.end = now.Truncate(time.Second).Add(time.Second).UnixNano()
+	}
+	if w.start == 0 {
+		w.start = max(w.end-int64(since), 0)
+	}
+	if p.err == nil && w.start >= w.end {
+		p.fail(badRequest("start is in the future; add end"))
+	}
+	return w
+}
+
 // metricsRange parses start and end, or since, of the metrics API.
 func (p *params) metricsRange(now time.Time) timeRange {
 	w := timeRange{end: now.UnixNano()}

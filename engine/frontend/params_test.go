@@ -1,6 +1,7 @@
 package frontend
 
 import (
+	"net/http"
 	"net/url"
 	"testing"
 	"time"
@@ -24,6 +25,11 @@ func TestLegacySearch(t *testing.T) {
 		{`tags=status.code=error foo`, `{ status = error } && { ."foo" =~ ".*.*" }`},
 		{`minDuration=100ms&maxDuration=1s`, `{ traceDuration >= 100000000ns && traceDuration <= 1000000000ns }`},
 		{`tags=a=b&minDuration=1s`, `{ ."a" =~ ".*b.*" && traceDuration >= 1000000000ns }`},
+		{`since=1h&partial=true&cursor=x`, `{  }`},
+		{`q={ .a } >> { .b }&minDuration=1s`, `{ .a } >> { .b } | { traceDuration >= 1s }`},
+		{`q={} | count() > 1 with (order="newest")&maxDuration=2s`,
+			`{ } | count() > 1 | { traceDuration <= 2s } with (order = "newest")`},
+		{`q=({ .a } | count() > 1) || ({ .b })&minDuration=1s`, `({ .a } | count() > 1) || { .b } | { traceDuration >= 1s }`},
 		{`service.name=cart&limit=5&b=1`, `{ (."b" =~ ".*1.*" || ."b" = 1) } && { ."service.name" =~ ".*cart.*" }`},
 	} {
 		v := parse(tt.query)
@@ -32,6 +38,33 @@ func TestLegacySearch(t *testing.T) {
 		}
 		if _, err := traceql.Parse(v.searchQuery()); err != nil {
 			t.Errorf("%s is not TraceQL: %v", v.searchQuery(), err)
+		}
+	}
+}
+
+func TestSinceLimitsSearchesAndLookups(t *testing.T) {
+	seconds := func(start, end int64) timeRange { return timeRange{start * 1e9, end * 1e9} }
+	now := time.Unix(10_000, 500)
+	for query, want := range map[string]timeRange{
+		"":                            {},
+		"since=15m":                   seconds(9101, 10_001),
+		"since=15m&end=5000":          seconds(4100, 5000),
+		"since=15m&start=7&end=5000":  seconds(7, 5000),
+		"since=1y":                    seconds(0, 10_001),
+		"since=15m&cursor=x&end=5000": seconds(4100, 5000),
+	} {
+		p := parse(query)
+		if got := p.window(now); got != want || p.err != nil {
+			t.Errorf("%q: got %v and %v, want %v", query, got, p.err, want)
+		}
+	}
+	api := mux(respond(nil, nil), Config{})
+	for _, path := range []string{
+		"/api/search", "/api/search/tags", "/api/v2/search/tags", "/api/search/tag/a/values",
+		"/api/v2/search/tag/.a/values", "/api/traces/7", "/api/v2/traces/7",
+	} {
+		if w := call(api, http.MethodGet, path+"?since=eternity"); w.Code != http.StatusBadRequest {
+			t.Errorf("%s with an invalid since: got %d %s, want 400", path, w.Code, w.Body)
 		}
 	}
 }

@@ -28,7 +28,7 @@ func (s *session) serveSearch(w *response, r *http.Request) error {
 	if req.SpansPerSet == 0 { // also sent by tempo-cli
 		req.SpansPerSet = s.f.cfg.Results.DefaultSpansPerSet
 	}
-	window := p.seconds()
+	window := p.window(s.f.now())
 	if p.err != nil {
 		return p.err
 	}

@@ -88,13 +88,15 @@ func (q streamingQuerier) Search(r *tempopb.SearchRequest, stream grpc.ServerStr
 		if err != nil {
 			return err
 		}
-		req := search.Request{Query: r.GetQuery(), Limit: int(r.GetLimit()), SpansPerSet: int(r.GetSpansPerSpanSet())}
-		if req.Query == "" {
-			var tags []tag
-			for key, value := range r.GetTags() {
-				tags = append(tags, tag{key, value})
-			}
-			req.Query = legacyQuery(tags, time.Duration(r.GetMinDurationMs())*time.Millisecond, time.Duration(r.GetMaxDurationMs())*time.Millisecond)
+		req := search.Request{Limit: int(r.GetLimit()), SpansPerSet: int(r.GetSpansPerSpanSet())}
+		var tags []tag
+		for key, value := range r.GetTags() {
+			tags = append(tags, tag{key, value})
+		}
+		req.Query, err = combineSearch(r.GetQuery(), tags,
+			time.Duration(r.GetMinDurationMs())*time.Millisecond, time.Duration(r.GetMaxDurationMs())*time.Millisecond)
+		if err != nil {
+			return err
 		}
 		if req.Limit == 0 {
 			req.Limit = q.f.cfg.DefaultLimit

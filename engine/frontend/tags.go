@@ -42,7 +42,7 @@ func (s *session) tagsFromHTTP(r *http.Request, filter string) (*result, error) 
 	p.fail(err)
 	req := tags.Request{Scope: scope, Query: filter}
 	req.Limit, req.MaxStale = p.tagBounds()
-	w := p.seconds()
+	w := p.window(s.f.now())
 	if p.err != nil {
 		return nil, p.err
 	}
@@ -122,7 +122,7 @@ func (s *session) tagValuesFromHTTP(r *http.Request, tag, filter string) (*resul
 	p := params{Values: r.URL.Query()}
 	req := tags.ValuesRequest{Tag: tag, Query: filter}
 	req.Limit, req.MaxStale = p.tagBounds()
-	w := p.seconds()
+	w := p.window(s.f.now())
 	if p.err != nil {
 		return nil, p.err
 	}

@@ -17,7 +17,7 @@ func (s *session) findTrace(r *http.Request, p *params) (*result, error) {
 		return nil, clientError{err}
 	}
 	p.refuseSharding()
-	w := p.seconds()
+	w := p.window(s.f.now())
 	if p.err != nil {
 		return nil, p.err
 	}

@@ -47,7 +47,7 @@ var parameters = map[string]parameter{
 	"end":            {"integer", "", "End of the time range in Unix seconds."},
 	"start#metrics":  {"string", "", "Start in Unix seconds, nanoseconds or RFC 3339. Default: end minus since."},
 	"end#metrics":    {"string", "", "End in Unix seconds, nanoseconds or RFC 3339. Default: now."},
-	"since":          {"string", "30m", "Length of the time range. Default: 1h."},
+	"since":          {"string", "30m", "Without start: the length of the time range. Default for metrics: 1h."},
 	"step":           {"string", "1m", "Time between samples, in seconds or as a duration. Default: by the time range."},
 	"exemplars":      {"integer", "5", "The largest number of exemplars."},
 	"maxSeries":      {"integer", "", "The largest number of series."},
@@ -55,8 +55,8 @@ var parameters = map[string]parameter{
 	"cursor":         {"string", "", "With the hint order: empty for the first page, then the field nextCursor that this parameter adds to the response."},
 	"spss":           {"integer", "3", "The largest number of spans per span set."},
 	"tags":           {"string", "", "Instead of q: attributes in logfmt, such as service.name=cart."},
-	"minDuration":    {"string", "", "Instead of q: the shortest duration of a trace."},
-	"maxDuration":    {"string", "", "Instead of q: the longest duration of a trace."},
+	"minDuration":    {"string", "", "The shortest duration of a trace."},
+	"maxDuration":    {"string", "", "The longest duration of a trace."},
 	"scope":          {"string", "", "One of resource, span, event, link, instrumentation and intrinsic. Default: all."},
 	"scope#limits":   {"string", "", "api for what the tenant has set (default), merged for the resulting limits."},
 	"maxStaleValues": {"integer", "", "Stop after this many known values in a row."},
@@ -89,7 +89,7 @@ func operations() []operation {
 
 func queryOperations() []operation {
 	const (
-		lookup  = "X-Scope-OrgID X-Allow-Partial-Results partial start end"
+		lookup  = "X-Scope-OrgID X-Allow-Partial-Results partial start end since"
 		part    = " q#lookup keep_hierarchy ancestor_depth match_depth span_pruning span_pruning_group_by span_pruning_min_spans span_pruning_max_parent_depth"
 		tags    = lookup + " q limit maxStaleValues"
 		metrics = "X-Scope-OrgID X-Allow-Partial-Results partial q#metrics start#metrics end#metrics since maxSeries"
