@@ -27,6 +27,7 @@ type backups struct {
 
 type savedBackup struct {
 	id    string
+	code  int     // with which the backup has ended; its restore may repeat the warning
 	spans []*span // that a restore must bring back, unless they have expired
 }
 
@@ -87,7 +88,7 @@ func (w *world) backUp(step) {
 	}
 	w.counts["backups"]++
 	b := &w.backups
-	made := savedBackup{id: r.Result.ID}
+	made := savedBackup{id: r.Result.ID, code: code}
 	if len(b.kept) > 0 { // a backup takes over what the source has lost
 		made.spans = slices.Clone(b.kept[len(b.kept)-1].spans)
 	}
@@ -156,7 +157,8 @@ func (w *world) rebuild(s step) {
 	w.backups.unsaved = nil
 
 	b := w.backups.choose(s[1])
-	if code, r := w.runTempod(members[0], "restore", "--from", backupLocation, "--backup", b.id); code != exitOK {
+	code, r := w.runTempod(members[0], "restore", "--from", backupLocation, "--backup", b.id)
+	if code != exitOK && code != b.code {
 		w.violate(ruleComplete, nil, "the restore into an empty bucket exits with %d, want 0: %+v", code, r)
 	}
 	w.counts["restores"]++

@@ -78,7 +78,7 @@ func (g *generator) chooseLayout() {
 	)
 	l.unregister, l.autoForget, l.oneSeed = g.chance(2), g.chance(6), g.chance(6)
 	l.shortWaits = l.replicas > 3 || !g.chance(8) // the default waits take several times as long
-	l.traffic = g.chance(2)
+	l.traffic = g.chance(2) && l.replicas > 1     // with traffic, all blocks end in the current window
 	g.layout = l
 }
 
@@ -147,12 +147,15 @@ func (g *generator) age() string {
 func (g *generator) sendSpans() { g.export(g.age() + choose(g, "", "", "", " await=no")) }
 
 func (g *generator) repeatSpans() {
-	if g.backups == 0 && g.chance(2) {
-		g.backUp()
-	}
 	g.repeated = choose(g, g.exports...)
+	if g.chance(2) { // settling has work only if the first copies are in an earlier window than the second ones
+		g.add("wait %s", formatDuration(2*g.layout.waits().cut))
+		g.export("age=6h")
+		g.repeated = g.exports[len(g.exports)-1]
+		choose(g, g.backUp, g.backUp, g.rest)()
+	}
 	g.export(g.age() + " repeat=" + g.repeated + choose(g, "", " part=yes"))
-	choose(g, g.rest, g.awaitSettling)()
+	choose(g, g.rest, g.awaitSettling, g.awaitSettling)()
 }
 
 func (g *generator) continueTraces() {
