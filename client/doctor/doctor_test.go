@@ -133,9 +133,11 @@ var cases = map[string]struct {
 	}},
 	"duplicate-address": {"10.0.0.3:9095", func(c *cluster) { c.edit("ingester-3", func(i *ring.Instance) { i.Addr = "10.0.0.3:9095" }) }},
 	"zone-spelling":     {"zone A", func(c *cluster) { c.edit("ingester-3", func(i *ring.Instance) { i.Zone = "A" }) }},
-	"wrong-clock":       {"ingester-3", func(c *cluster) { c.setClocks(map[string]time.Duration{"ingester-3": time.Hour}) }},
-	"many-dead":         {"", func(c *cluster) { c.addDistributors(20) }},
-	"mixed-zones":       {"", func(c *cluster) { c.edit("ingester-3", func(i *ring.Instance) { i.Zone = "" }) }},
+	"wrong-clock": {"ingester-3", func(c *cluster) {
+		c.setClocks(map[string]time.Duration{"ingester-3": time.Hour})
+	}},
+	"many-dead":   {"", func(c *cluster) { c.addDistributors(20) }},
+	"mixed-zones": {"", func(c *cluster) { c.edit("ingester-3", func(i *ring.Instance) { i.Zone = "" }) }},
 	"zone-imbalance": {"", func(c *cluster) {
 		for _, id := range []string{"ingester-1", "ingester-4"} {
 			c.edit(id, func(i *ring.Instance) { i.Zone = "a" })

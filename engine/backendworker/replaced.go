@@ -28,8 +28,8 @@ type proof struct {
 // cleanup removes the replaced blocks of a tenant in one cycle.
 //
 // A block goes only when each of its spans is in a visible block whose pages have been read, or is deleted. Being
-// replaced is not enough, because a settled block leaves spans to its neighbours, and a neighbour can be damaged or lost
-// afterwards. The worker then writes these spans to a new block before it removes their last other copy.
+// replaced is not enough, because a settled block leaves spans to its neighbours, and a neighbour can be damaged or
+// lost afterwards. The worker then writes these spans to a new block before it removes their last other copy.
 type cleanup struct {
 	w       *Worker
 	t       *ownedTenant

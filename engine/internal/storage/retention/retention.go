@@ -2,8 +2,8 @@
 //
 // An empty file or a lost ConfigMap looks like a configuration that never had the setting, and what a fallback then
 // deletes is gone for good. So backend workers note in the bucket which retention was set, and where. A shorter one
-// applies only if it is written in the same place, or in one that wins over it. The same holds for the limit on the size
-// of a tenant, which also deletes its oldest spans.
+// applies only if it is written in the same place, or in one that wins over it. The same holds for the limit on the
+// size of a tenant, which also deletes its oldest spans.
 package retention
 
 import (
