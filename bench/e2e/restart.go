@@ -241,7 +241,8 @@ func (r *restartRun) sendSteadily(ctx context.Context) (err error) {
 			_, err := distributor.postAs(ctx, r.server.tenant, body)
 			r.mu.Lock()
 			defer r.mu.Unlock()
-			if r.step.exports++; err != nil {
+			r.step.exports++
+			if err != nil {
 				r.step.failedExports++
 			}
 			return true, err
@@ -270,13 +271,14 @@ func (r *restartRun) ask(ctx context.Context, path string) error {
 	results := r.step
 	r.mu.Unlock()
 	began, least := time.Now(), r.acked.Load()
-	since := began.Add(-2 * time.Hour).Unix()
-	status, body, err := r.server.get(ctx, fmt.Sprintf("%s&start=%d&end=%d", path, since, began.Unix()+120), "application/json")
+	times := fmt.Sprintf("&start=%d&end=%d", began.Add(-2*time.Hour).Unix(), began.Unix()+120)
+	status, body, err := r.server.get(ctx, path+times, "application/json")
 	took, most, problem := time.Since(began), r.sent.Load(), complete(status, body, err)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	results.queries, results.slowest[path] = results.queries+1, max(results.slowest[path], took)
-	if results.calm[path]++; problem != nil || took > calmTime {
+	results.calm[path]++
+	if problem != nil || took > calmTime {
 		results.calm[path] = 0
 	}
 	if problem != nil {

@@ -255,7 +255,9 @@ func (s *Store) StartTimes(tenantID string, since time.Time) (first, last int64)
 
 // RemoveHeldWithin removes the keys of the spans that the store holds, whenever they arrived, if these spans start
 // between two times in Unix ns. A copy has the timestamps of its original, so the other blocks need not be read.
-func (k Keys) RemoveHeldWithin(ctx context.Context, tenantID string, first, last int64, keys map[uint64]struct{}) error {
+func (k Keys) RemoveHeldWithin(
+	ctx context.Context, tenantID string, first, last int64, keys map[uint64]struct{},
+) error {
 	overlaps := func(start, end int64) bool { return start <= last && first <= end }
 	var segments []arrived
 	for _, a := range k.store.arrivedSince(tenantID, time.Unix(0, 0)) {

@@ -150,7 +150,9 @@ func (r *Reconciler) runSurvey(ctx context.Context, tenantID string, since int64
 	}
 	now := r.lock()
 	// A replica of an earlier release is neither a member nor silent, so the others compare themselves with it.
-	conns := slices.DeleteFunc(r.connect(now), func(to *conn) bool { return to.link.cursor != 0 && !to.link.process.surveys })
+	conns := slices.DeleteFunc(r.connect(now), func(to *conn) bool {
+		return to.link.cursor != 0 && !to.link.process.surveys
+	})
 	r.mu.Unlock()
 	limit := slowLimit(conns)
 	asked := slices.DeleteFunc(slices.Clone(conns), func(to *conn) bool {

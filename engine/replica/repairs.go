@@ -20,7 +20,7 @@ type repairs struct {
 	expected map[*transfer]int // spans that each transfer has yet to copy
 	began    time.Time         // when expected stopped being empty
 	done     int               // spans copied since then
-	last     time.Time         // of a copied batch
+	last     time.Time         // when a transfer last found or copied more than a few spans
 	urgent   time.Time         // when a query last had to wait
 }
 
@@ -32,6 +32,9 @@ func (p *repairs) expect(t *transfer, spans int, now time.Time) {
 		p.expected, p.began, p.done = map[*transfer]int{}, now, 0
 	}
 	p.expected[t] = spans
+	if spans > fewSpans {
+		p.last = now
+	}
 }
 
 func (p *repairs) end(t *transfer) {

@@ -9,8 +9,8 @@ import (
 	"github.com/ringctl/ringctl/engine/ring"
 )
 
-// startPatience ends the wait for readiness if no spans are being copied for so long. The cause is then not one that
-// this replica can remove, and a cluster must be able to start nevertheless.
+// startPatience ends the wait for readiness if no spans are found or copied for so long. The cause is then not one
+// that this replica can remove, and a cluster must be able to start nevertheless.
 const startPatience = 10 * time.Second
 
 // maxStart ends the wait in any case, before a startup probe gives up and the copy would begin again.

@@ -73,9 +73,9 @@ func (c *divider) shareDivision(ctx context.Context, segments []*segment) (end f
 	return shareAttempt(ctx, groupSlot(ctx, attempts, finished, c.tokens.key))
 }
 
-// shareAttempt waits if another query is comparing the same group. Otherwise it lets later queries wait until the caller
-// calls end. After a new block, all panels of a dashboard would else do the same work at once, and so would each query
-// that arrives before they finish.
+// shareAttempt waits if another query is comparing the same group. Otherwise it lets later queries wait until the
+// caller calls end. After a new block, all panels of a dashboard would else do the same work at once, and so would each
+// query that arrives before they finish.
 func shareAttempt(ctx context.Context, slot recall.Slot[chan struct{}]) (end func()) {
 	if other, ok := slot.Get(); ok {
 		select {
