@@ -16,7 +16,7 @@ import (
 	"github.com/ringctl/ringctl/internal/tracks"
 )
 
-// judgement is what a page says about its ring. It comes from the code that ringctl uses, so the two cannot disagree.
+// judgement holds the facts on the page of a ring. They come from the code of ringctl, so the two cannot disagree.
 type judgement struct {
 	snapshot *model.Snapshot
 	picture  *tracks.Picture

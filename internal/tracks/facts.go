@@ -16,7 +16,7 @@ type Fact struct {
 	Text    string
 }
 
-// Facts says who is missing, how many copies the keys have, and what else can be lost.
+// Facts describes the missing holders, the copies of the keys, and the margin.
 func (p *Picture) Facts() []Fact { return append(p.Missing(), p.CopiesFact(), p.MarginFact()) }
 
 // mostNamed is the number of instances or partitions that a fact names.
@@ -96,7 +96,7 @@ func enumerate(names []string) string {
 	return humanize.List(names, mostNamed)
 }
 
-// CopiesFact says what share of the keys has how many healthy copies.
+// CopiesFact describes the shares of the keys by their healthy copies.
 func (p *Picture) CopiesFact() Fact {
 	fact := Fact{model.OK, model.CopiesText(p.Copies())}
 	for n := range p.Sections {
@@ -105,7 +105,7 @@ func (p *Picture) CopiesFact() Fact {
 	return fact
 }
 
-// MarginFact says what else the ring can lose. It only words the quorums of the snapshot, so it cannot disagree with
+// MarginFact describes the margin of the ring. It only words the quorums of the snapshot, so it cannot disagree with
 // ringctl status. It does not follow [Picture.Stopping].
 func (p *Picture) MarginFact() Fact {
 	write, read := p.quorums()

@@ -48,7 +48,7 @@ func OfPartitions(s *model.Snapshot, r *model.PartitionRing) *Picture {
 	for n := range p.groups {
 		g := &p.groups[n]
 		g.from, g.to, total = int32(len(p.members)), int32(len(p.members)+p.width), total+g.keys
-		p.members = append(p.members, slices.Repeat([]int32{Nobody}, p.width)...)
+		p.members = append(p.members, slices.Repeat([]int32{NoHolder}, p.width)...)
 		for track, o := range r.Partitions[g.partition].Owners {
 			if p.ByZone {
 				track = slices.Index(zones, o.Zone)
@@ -71,7 +71,7 @@ func partitionMargin(p *Picture, g, serving int) int {
 	part := &p.partitions.Partitions[p.groups[g].partition]
 	var stopped []string
 	for _, h := range p.membersOf(g) {
-		if h != Nobody && p.Holders[h].Trouble == Stopped {
+		if h != NoHolder && p.Holders[h].Trouble == Stopped {
 			stopped = append(stopped, p.Holders[h].ID)
 		}
 	}

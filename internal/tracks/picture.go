@@ -26,8 +26,8 @@ import (
 // keySpace is the number of keys in a ring.
 const keySpace = 1 << 32
 
-// Nobody is the holder of a copy for which the ring has no instance.
-const Nobody = -1
+// NoHolder is the holder of a copy for which the ring has no instance.
+const NoHolder = -1
 
 // Trouble is the reason why a holder is a gap.
 type Trouble int
@@ -112,7 +112,7 @@ func (l *layout) membersOf(g int) []int32 { return l.members[l.groups[g].from:l.
 
 // IsGap reports whether a copy is missing.
 func (p *Picture) IsGap(holder int32) bool {
-	return holder == Nobody || p.Holders[holder].Trouble != None
+	return holder == NoHolder || p.Holders[holder].Trouble != None
 }
 
 // holdersOf appends the holder of each track for a group.
@@ -125,19 +125,19 @@ func (p *Picture) holdersOf(g int, out []int32) []int32 {
 		return append(out, holders...)
 	}
 	for _, h := range holders {
-		if h != Nobody && p.IsGap(h) {
+		if h != NoHolder && p.IsGap(h) {
 			out = append(out, h)
 		}
 	}
 	for _, h := range holders {
-		if h == Nobody || !p.IsGap(h) {
+		if h == NoHolder || !p.IsGap(h) {
 			out = append(out, h)
 		}
 	}
 	return out
 }
 
-// class is what groups must share to be drawn next to each other.
+// class identifies the groups that are drawn next to each other.
 type class struct {
 	gaps            uint64
 	healthy, margin int
@@ -163,7 +163,7 @@ func (p *Picture) emptyTracks() (tracks uint64) {
 
 func (p *Picture) classOf(g int, emptyTracks uint64) class {
 	var room [8]int32
-	c := class{first: Nobody, second: Nobody}
+	c := class{first: NoHolder, second: NoHolder}
 	for track, h := range p.holdersOf(g, room[:0]) {
 		if !p.IsGap(h) {
 			c.healthy++
@@ -172,9 +172,9 @@ func (p *Picture) classOf(g int, emptyTracks uint64) class {
 		c.gaps |= 1 << track
 		switch {
 		case emptyTracks&(1<<track) != 0:
-		case c.first == Nobody:
+		case c.first == NoHolder:
 			c.first = h
-		case c.second == Nobody:
+		case c.second == NoHolder:
 			c.second = h
 		}
 	}

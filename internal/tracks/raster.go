@@ -39,7 +39,7 @@ type Raster struct {
 
 // Column is one angle of a picture.
 type Column struct {
-	// Holders has an index into Picture.Holders for each track, or Nobody.
+	// Holders has an index into Picture.Holders for each track, or NoHolder.
 	Holders []int32
 	Section *Section
 
@@ -99,7 +99,7 @@ func (r *Raster) Arcs(track int) (arcs []Arc) {
 			continue
 		}
 		arc := Arc{From: x, To: x + 1, Holder: h}
-		if h != Nobody && !r.Crowded() {
+		if h != NoHolder && !r.Crowded() {
 			arc.Shade = r.Holders[h].Rank % Shades
 			if last >= 0 && !r.IsGap(arcs[last].Holder) && arcs[last].Shade == arc.Shade {
 				arc.Shade = (arc.Shade + 1) % Shades
@@ -116,7 +116,7 @@ func (p *Picture) Crowded() bool { return len(p.Holders) > mostShaded*p.width }
 // Gap is a run of columns of one track without a healthy copy.
 type Gap struct {
 	From, To int
-	// Holder is the first one. Trouble is its trouble, and None if the holder is Nobody.
+	// Holder is the first one. Trouble is its trouble, and None if the holder is NoHolder.
 	Holder  int32
 	Trouble Trouble
 	// Names describe it, the longest first. A drawing takes the first one that fits.
@@ -128,7 +128,7 @@ func (r *Raster) Gaps(track int) (gaps []Gap) {
 	var several []bool
 	for _, arc := range r.Arcs(track) {
 		gap, last := Gap{From: arc.From, To: arc.To, Holder: arc.Holder}, len(gaps)-1
-		if arc.Holder != Nobody {
+		if arc.Holder != NoHolder {
 			gap.Trouble = r.Holders[arc.Holder].Trouble
 		}
 		switch {
@@ -146,7 +146,7 @@ func (r *Raster) Gaps(track int) (gaps []Gap) {
 }
 
 func (r *Raster) namesOf(track int, gap *Gap, several bool) []string {
-	if gap.Holder == Nobody {
+	if gap.Holder == NoHolder {
 		return []string{"no instance", "none"}
 	}
 	h := &r.Holders[gap.Holder]

@@ -142,7 +142,7 @@ func (p *Picture) place(placing *ring.Ring) {
 		var room [16]uint32
 		from := len(out)
 		for range width {
-			out = append(out, Nobody)
+			out = append(out, NoHolder)
 		}
 		owners := placing.OwnerIndexes(key, ring.Reporting, room[:0])
 		for n, o := range owners {
@@ -184,7 +184,7 @@ func ringMargin(p *Picture, g, serving int) int {
 	}
 	replicas := 0
 	for _, h := range p.membersOf(g) {
-		if h != Nobody {
+		if h != NoHolder {
 			replicas++
 		}
 	}
@@ -200,7 +200,7 @@ func (l *layout) merged(holders []Holder) *layout {
 			if x[n] != y[n] {
 				return direction * int(x[n]-y[n])
 			}
-			if x[n] != Nobody && holders[x[n]].Rank%2 == 1 {
+			if x[n] != NoHolder && holders[x[n]].Rank%2 == 1 {
 				direction = -direction
 			}
 		}

@@ -119,7 +119,7 @@ func TestTheMarkHasTheReplicasOfItsKey(t *testing.T) {
 		var got, want []string
 		r := p.Raster(60, 1, p.SpotOfKey(key))
 		for _, h := range r.Columns[r.Mark].Holders {
-			if h != Nobody {
+			if h != NoHolder {
 				got = append(got, p.Holders[h].ID)
 			}
 		}

@@ -9,7 +9,7 @@ import (
 	"github.com/ringctl/ringctl/tui/viewmodel"
 )
 
-// consequences says what a change does and what that costs. scene may be nil, and then no share is named.
+// consequences describes the effect of a change and its cost. scene may be nil, and then no share is named.
 func consequences(c Change, ring string, scene *viewmodel.Scene) (does, costs string) {
 	ids, several := humanize.List(c.IDs, 3), len(c.IDs) > 1
 	partitions, its := humanize.Noun(len(c.IDs), "partition")+" "+ids, ternary(several, "Their", "Its")

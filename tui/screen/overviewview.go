@@ -11,8 +11,8 @@ import (
 	"github.com/ringctl/ringctl/tui/widget"
 )
 
-// View answers three questions without a key press: who owns the keys, how many copies they have, and where each
-// partition is in its life. The rings stand above these answers, and details fill the room that is left.
+// View shows three things without a key press: who owns the keys, how many copies they have, and where each
+// partition is in its life. The rings stand above these, and details fill the room that is left.
 func (o *Overview) View(c widget.Canvas, env Env) {
 	if o.scene == nil {
 		return

@@ -79,7 +79,7 @@ func (p *picture) hotLoad(holder int32) *load.Member {
 }
 
 func (p *picture) isChosen(holder int32) bool {
-	return holder != tracks.Nobody && p.chosen != nil && p.chosen(p.Holders[holder].ID)
+	return holder != tracks.NoHolder && p.chosen != nil && p.chosen(p.Holders[holder].ID)
 }
 
 // fill returns the look of a healthy arc, and the style of a label on it.

@@ -173,7 +173,7 @@ func stoppedHalfway(made []string, hint string, cause error) error {
 		model.Plural(len(made), "change"), strings.Join(made, ", "), cause)
 }
 
-// undoHint tells how to go back from a plan that has stopped halfway.
+// undoHint describes the way back from a plan that has stopped halfway.
 func (o *planApplyOptions) undoHint(path string, reversible int, final []string) string {
 	if o.undo {
 		return "remove the cause, then run this command again to undo the rest"
