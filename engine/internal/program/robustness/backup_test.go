@@ -106,8 +106,11 @@ func (w *world) prune(s step) {
 }
 
 func (b *backups) choose(which string) savedBackup {
-	if which == "oldest" {
+	switch which {
+	case "oldest":
 		return b.kept[0]
+	case "previous":
+		return b.kept[max(len(b.kept)-2, 0)]
 	}
 	return b.kept[len(b.kept)-1]
 }

@@ -14,12 +14,11 @@ import (
 type generator struct {
 	*rand.Rand
 	history
-	nodes    []*node
-	initial  int
-	exports  []string
-	repeated string // the export that was repeated last, whose spans are in several blocks
-	backups  int
-	waited   time.Duration
+	nodes   []*node
+	initial int
+	exports []string
+	backups int
+	waited  time.Duration
 }
 
 // themes lists what can happen. A move that stands twice is twice as likely.
@@ -32,8 +31,8 @@ var themes = [][]func(*generator){
 }
 
 var storageTheme = []func(*generator){
-	(*generator).backUp, (*generator).backUp, (*generator).repeatSpans, (*generator).repeatSpans,
-	(*generator).loseBlock, (*generator).restore, (*generator).restore,
+	(*generator).backUp, (*generator).repeatSpans, (*generator).settleCopies, (*generator).loseBlock,
+	(*generator).restore,
 }
 
 func generate(seed uint64) history {
@@ -48,7 +47,6 @@ func generate(seed uint64) history {
 		moves = slices.Concat(moves[:2], storageTheme, storageTheme)
 	}
 	g.sendSpans()
-	g.repeated = g.exports[0]
 	for range 4 + g.IntN(8) {
 		if g.chance(2) {
 			g.sendSpans()
@@ -136,7 +134,7 @@ func (g *generator) addNodes(verb string, names []string) {
 
 func (g *generator) export(options string) {
 	g.exports = append(g.exports, fmt.Sprint("e", len(g.exports)+1))
-	g.add("send %s %s", g.exports[len(g.exports)-1], options)
+	g.add("send %s %s", g.lastExport(), options)
 }
 
 // age returns how old new spans are: current, in earlier compaction windows, or about to expire.
@@ -147,16 +145,22 @@ func (g *generator) age() string {
 func (g *generator) sendSpans() { g.export(g.age() + choose(g, "", "", "", " await=no")) }
 
 func (g *generator) repeatSpans() {
-	g.repeated = choose(g, g.exports...)
-	if g.chance(2) { // settling has work only if the first copies are in an earlier window than the second ones
-		g.add("wait %s", formatDuration(2*g.layout.waits().cut))
-		g.export("age=6h")
-		g.repeated = g.exports[len(g.exports)-1]
-		choose(g, g.backUp, g.backUp, g.rest)()
-	}
-	g.export(g.age() + " repeat=" + g.repeated + choose(g, "", " part=yes"))
-	choose(g, g.rest, g.awaitSettling, g.awaitSettling)()
+	g.export(g.age() + " repeat=" + choose(g, g.exports...) + choose(g, "", " part=yes"))
+	g.rest()
 }
+
+// settleCopies gives settling work: copies of the same spans in two compaction windows that have both ended. Something
+// then happens to the settled blocks.
+func (g *generator) settleCopies() {
+	g.add("wait %s", formatDuration(2*g.layout.waits().cut)) // the next export gets a block of its own
+	g.export("age=6h")
+	choose(g, g.backUp, g.backUp, g.rest)()
+	g.export("age=3h repeat=" + g.lastExport() + choose(g, "", " part=yes"))
+	g.awaitSettling()
+	choose(g, g.loseBlock, g.restore, g.markTraces)()
+}
+
+func (g *generator) lastExport() string { return g.exports[len(g.exports)-1] }
 
 func (g *generator) continueTraces() {
 	choose(g, g.pause, g.rest, g.awaitSettling)()
@@ -266,9 +270,9 @@ func (g *generator) loseBlock() {
 	if g.backups == 0 {
 		g.backUp()
 	}
-	g.add("lose-block %s", choose(g, choose(g, g.exports...), g.repeated))
+	g.add("lose-block %s", choose(g, choose(g, g.exports...), g.lastExport()))
 	choose(g, g.pause, g.backUp)()
-	g.add("merge %s", choose(g, "oldest", "latest"))
+	g.add("merge %s", choose(g, "oldest", "previous", "latest"))
 }
 
 func (g *generator) restore() {
@@ -276,7 +280,7 @@ func (g *generator) restore() {
 		g.backUp()
 	}
 	if g.chance(2) {
-		g.add("rebuild %s", choose(g, "oldest", "oldest", "latest"))
+		g.add("rebuild %s", choose(g, "oldest", "previous", "previous", "latest"))
 		g.pause()
 	}
 	g.add("merge %s", choose(g, "oldest", "latest", "latest"))

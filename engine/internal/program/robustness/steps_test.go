@@ -34,8 +34,8 @@ var stepKinds = map[string]func(*world, step){
 
 	"backup":  (*world).backUp,
 	"prune":   (*world).prune,   // N: keeps the last backups
-	"merge":   (*world).merge,   // oldest|latest: tempod restore --merge
-	"rebuild": (*world).rebuild, // oldest|latest: destroys the bucket and all disks, and restores a backup
+	"merge":   (*world).merge,   // oldest|previous|latest: tempod restore --merge
+	"rebuild": (*world).rebuild, // the same: destroys the bucket and all disks, and restores that backup
 
 	"recover": (*world).recover, // ends all faults, and checks every entrance; each history ends with it
 }
