@@ -6,7 +6,7 @@ import (
 )
 
 // knownFault is a fault of tempod that is not fixed yet. The test tolerates it only in the case that this file
-// describes. Whoever fixes the fault removes its entry, and the history in testdata/known that shows it.
+// describes. When you fix the fault, remove its entry, and move its history from testdata/known to testdata.
 type knownFault struct{ name, text string }
 
 var (
@@ -33,7 +33,7 @@ var (
 	}
 )
 
-// facts are what the test knows beyond the model. They serve only to recognize known faults.
+// facts holds what the test knows beyond the model. It serves only to recognize known faults.
 type facts struct {
 	// amnesia says that a process has started and could reach none of its seeds, and that the cluster has not been
 	// whole since.
@@ -53,7 +53,7 @@ type whereabouts struct {
 	uploadedAt time.Time
 }
 
-// noteStart records a start that finds nobody who remembers the rings.
+// noteStart records a start that finds no node that remembers the rings.
 func (w *world) noteStart(n *node) {
 	n.disk.awayUntil = time.Now()
 	remembers := func(seed *node) bool {

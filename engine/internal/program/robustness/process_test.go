@@ -72,7 +72,7 @@ func (w *world) launch(n *node) {
 }
 
 // kill ends a process as SIGKILL does. Its goroutines cannot be killed, so they shut down without a network and on a
-// directory that nobody uses again, and the node keeps a copy of the directory as it is now.
+// directory that is never used again, and the node keeps a copy of the directory as it is now.
 func (w *world) kill(n *node) {
 	synctest.Wait() // no goroutine is in the middle of a write to the disk
 	p := n.process
