@@ -57,7 +57,7 @@ func (c *contacts) note(to callee, err error, at time.Time) {
 	}
 }
 
-// CheckResult says whether exports could be stored now.
+// CheckResult holds the result of checking that exports could be stored now.
 //
 // Not for use outside this module.
 type CheckResult struct {

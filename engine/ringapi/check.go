@@ -9,7 +9,7 @@ const (
 	RequestsQueries Requests = "queries"
 )
 
-// CheckState says whether a process could serve a request now.
+// CheckState classifies the ability of a process to serve a request now.
 type CheckState string
 
 // The states of a check.
