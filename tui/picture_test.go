@@ -61,7 +61,7 @@ func TestOverviewAnswersTheThreeQuestions(t *testing.T) {
 		d.wait(time.Second)
 		for _, size := range [][2]int{{80, 24}, {140, 40}, {200, 50}} {
 			d.Update(tea.WindowSizeMsg{Width: size[0], Height: size[1]})
-			for _, want := range []string{"✗ b-1", "of keys have three healthy copies", "Cannot lose another instance",
+			for _, want := range []string{"✗ b-1", "of keys have three healthy copies", "Can lose more instances only",
 				"CAN LOSE  ", "takes writes"} {
 				if !strings.Contains(d.plain(), want) {
 					t.Errorf("%v: got\n%s\nwant %q", size, d.plain(), want)

@@ -123,8 +123,10 @@ func (p *Picture) MarginFact() Fact {
 		return Fact{model.Critical, "Stop no other instance: " + failures(write, read)}
 	case margin == 0 && up == all:
 		return Fact{model.Warning, "Cannot lose any instance"}
+	case margin == 0 && p.spentZone() != "":
+		return Fact{model.Warning, "Can lose more instances only in " + p.spentZone()}
 	case margin == 0:
-		return Fact{model.Warning, "Cannot lose another instance" + p.spentZone()}
+		return Fact{model.Warning, "Cannot lose another instance"}
 	}
 	number, more := strconv.Itoa(margin), " "
 	if margin == 1 {
@@ -173,7 +175,7 @@ func failures(write, read *model.Quorum) string {
 	return strings.Join(parts, ", and ")
 }
 
-// spentZone returns " outside zone b" if all failed instances are in that zone and some of its instances still run.
+// spentZone returns "zone b" if all failed instances are in that zone and some of its instances still run.
 // Every key has one copy in each zone, so these can fail too. That does not hold while an instance has a stand-in.
 func (p *Picture) spentZone() string {
 	var zones []string
@@ -190,7 +192,7 @@ func (p *Picture) spentZone() string {
 	}
 	loses := slices.ContainsFunc(p.Holders, func(h Holder) bool { return h.Trouble != None && h.Owns > 0 })
 	if loses && slices.ContainsFunc(p.Holders, func(h Holder) bool { return h.Zone == zones[0] && h.Trouble == None }) {
-		return " outside " + zoneName(zones[0])
+		return zoneName(zones[0])
 	}
 	return ""
 }

@@ -165,7 +165,7 @@ func TestFacts(t *testing.T) {
 	}{
 		{3, nil, "Can lose any one instance, or one whole zone"},
 		{0, nil, "Can lose any one instance"},
-		{3, []int{4}, "i-4 is down. Cannot lose another instance outside zone b"},
+		{3, []int{4}, "i-4 is down. Can lose more instances only in zone b"},
 		{0, []int{4}, "i-4 is down. Cannot lose another instance"},
 		{3, []int{2, 5}, "zone c (2 instances) is down. Cannot lose another instance"},
 		{3, []int{0, 2, 3, 5}, "zone a (2 instances) and zone c (2 instances) are down. " +

@@ -148,7 +148,7 @@ func (r *Ring) selectionLines(t *widget.Theme, s *selection, replicates bool, en
 		add("health", st, in.Evidence)
 	}
 	add("copying", t.Info, copyingText(r.scene, s.ring, *in))
-	add("copies", t.Text, model.CopiesText(s.Copies))
+	add("its keys", t.Text, model.CopiesText(s.Copies))
 	add("load", t.Text, loadText(r.scene.Load.Member(r.key, in.ID)))
 	if len(s.Copies) > 0 {
 		out = append(out, append(label(t, "ranges"), r.ranges(t, w-labelWidth)...))
