@@ -239,7 +239,7 @@ func TestNightShift(t *testing.T) {
 		f.procs[n] = nil
 	}
 	o := newOperator(t, append(f.seeds(), "--label", "prod", "--product", "tempo", "--heartbeat-timeout", "10m", "--zone-aware", "true", "--rf", "3")...)
-	o.expect(0, []string{"status"}, "WARNING", "ingester-1 (heartbeat older than 10m", "ok +0")
+	o.expect(0, []string{"status"}, "WARNING", "ingester-1, ingester-4 (heartbeat older than 10m", "ok +0")
 	o.expect(0, []string{"doctor"}, "WARNING zone-down", "Start ingester-1, ingester-4 again")
 	o.expect(0, []string{"doctor", "--rule", "unhealthy-member"}, "forget ingester ingester-4 --dry-run")
 	o.expect(1, []string{"can-stop", "ingester-0"}, "writes of", "would fail")
