@@ -59,14 +59,14 @@ type Querier struct {
 	replicas Replicas
 	slots    *slots
 	laggards *laggards
-	declines declines
+	declines *declines
 }
 
 // New creates a querier.
 func New(cfg Config, planner Planner, blocks Blocks, replicas Replicas) *Querier {
 	return &Querier{
 		cfg: cfg, planner: planner, blocks: blocks, replicas: replicas, slots: newSlots(cfg.Concurrent, cfg.PerTenant),
-		laggards: &laggards{last: map[ReplicaKey]lag{}},
+		laggards: &laggards{last: map[ReplicaKey]lag{}}, declines: new(declines),
 	}
 }
 

@@ -123,7 +123,8 @@ func (w *Witness) record(r Result) bool {
 		w.failures, w.isLogged, w.report.State, w.report.Error = 0, false, ringapi.CheckPasses, ""
 		return w.isClean
 	}
-	if w.failures++; w.failures == 1 {
+	w.failures++
+	if w.failures == 1 {
 		w.failing = time.Now()
 	}
 	if w.failures > 1 || errors.Is(r.Err, ErrTimeout) {

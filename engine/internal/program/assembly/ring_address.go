@@ -64,7 +64,7 @@ func chooseHosts(
 	inRings, _ = config.Announced(cfg)
 	inGossip = cfg.Memberlist.AdvertiseAddr
 	isOpen := func(listen string) bool { return listen == "" || net.ParseIP(listen).IsUnspecified() }
-	names := cfg.Instance.InterfaceNames
+	names := cfg.Instance.Interfaces()
 	if inRings == "" && len(names) > 0 && isOpen(cmp.Or(cfg.Server.GRPCAddress, cfg.ListenHost())) {
 		for _, name := range names {
 			inRings = cmp.Or(inRings, reachableHost("", addrsOf(name)))

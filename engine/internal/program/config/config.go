@@ -57,8 +57,16 @@ type InstanceConfig struct {
 	// advertises it too. Default: the advertised gossip address, or one of this machine.
 	Addr string `yaml:"addr"`
 	// InterfaceNames selects the address by network interface, if addr has no host. The first with an address counts.
-	InterfaceNames []string       `yaml:"interface_names"`
+	InterfaceNames *[]string      `yaml:"interface_names,omitempty"`
 	Ports          AnnouncedPorts `yaml:"ports"`
+}
+
+// Interfaces returns the names in InterfaceNames. That field is a pointer because programs compare this type.
+func (c InstanceConfig) Interfaces() []string {
+	if c.InterfaceNames == nil {
+		return nil
+	}
+	return *c.InterfaceNames
 }
 
 // ServerConfig configures the listeners for the HTTP API and for other nodes.
