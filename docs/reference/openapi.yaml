@@ -347,7 +347,7 @@ paths:
           required: false
           schema:
             type: string
-        - description: 'Length of the time range. Default: 1h.'
+        - description: 'Without start: the length of the time range. Default for metrics: 1h.'
           in: query
           name: since
           required: false
@@ -410,7 +410,7 @@ paths:
           required: false
           schema:
             type: string
-        - description: 'Length of the time range. Default: 1h.'
+        - description: 'Without start: the length of the time range. Default for metrics: 1h.'
           in: query
           name: since
           required: false
@@ -956,6 +956,12 @@ paths:
           required: false
           schema:
             type: integer
+        - description: 'Without start: the length of the time range. Default for metrics: 1h.'
+          in: query
+          name: since
+          required: false
+          schema:
+            type: string
         - description: A TraceQL query that selects spans.
           in: query
           name: q
@@ -986,13 +992,13 @@ paths:
           required: false
           schema:
             type: string
-        - description: 'Instead of q: the shortest duration of a trace.'
+        - description: The shortest duration of a trace.
           in: query
           name: minDuration
           required: false
           schema:
             type: string
-        - description: 'Instead of q: the longest duration of a trace.'
+        - description: The longest duration of a trace.
           in: query
           name: maxDuration
           required: false
@@ -1049,6 +1055,12 @@ paths:
           required: false
           schema:
             type: integer
+        - description: 'Without start: the length of the time range. Default for metrics: 1h.'
+          in: query
+          name: since
+          required: false
+          schema:
+            type: string
         - description: A TraceQL query that selects spans.
           in: query
           name: q
@@ -1112,6 +1124,12 @@ paths:
           required: false
           schema:
             type: integer
+        - description: 'Without start: the length of the time range. Default for metrics: 1h.'
+          in: query
+          name: since
+          required: false
+          schema:
+            type: string
         - description: A TraceQL query that selects spans.
           in: query
           name: q
@@ -1202,6 +1220,12 @@ paths:
           required: false
           schema:
             type: integer
+        - description: 'Without start: the length of the time range. Default for metrics: 1h.'
+          in: query
+          name: since
+          required: false
+          schema:
+            type: string
       responses:
         "200":
           content:
@@ -1260,6 +1284,12 @@ paths:
           required: false
           schema:
             type: integer
+        - description: 'Without start: the length of the time range. Default for metrics: 1h.'
+          in: query
+          name: since
+          required: false
+          schema:
+            type: string
         - description: A TraceQL query that selects spans.
           in: query
           name: q
@@ -1323,6 +1353,12 @@ paths:
           required: false
           schema:
             type: integer
+        - description: 'Without start: the length of the time range. Default for metrics: 1h.'
+          in: query
+          name: since
+          required: false
+          schema:
+            type: string
         - description: A TraceQL query that selects spans.
           in: query
           name: q
@@ -1398,6 +1434,12 @@ paths:
           required: false
           schema:
             type: integer
+        - description: 'Without start: the length of the time range. Default for metrics: 1h.'
+          in: query
+          name: since
+          required: false
+          schema:
+            type: string
         - description: A TraceQL query that selects the spans to return. The status is PARTIAL if it leaves some out.
           in: query
           name: q

@@ -151,7 +151,7 @@ func (w *world) judgeOutcome(n *node, p *process, kind int, what string, r reque
 		return false
 	}
 	if w.promises.holds(kind, r) {
-		w.violate(ruleAvailable, w.explainRefusal(kind, failure), "%s at %s failed: %v", what, n.name, failure)
+		w.violate(ruleAvailable, w.explainRefusal(r), "%s at %s failed: %v", what, n.name, failure)
 		return false
 	}
 	headline := w.readHeadline()

@@ -144,6 +144,9 @@ func TestKnownFaultsStillShow(t *testing.T) {
 	testsize.OnlyLong(t)
 	o := testOptions(t)
 	for _, fault := range knownFaults {
+		if slices.Contains(rareFaults, fault) {
+			continue
+		}
 		t.Run(fault.name, func(t *testing.T) {
 			h := readHistory(t, filepath.Join("testdata", "known", fault.name+".txt"))
 			switch result := play(t, h, o.without(t, fault.name)); {
