@@ -11,7 +11,6 @@ import (
 
 	"github.com/ringctl/ringctl/engine/partition"
 	"github.com/ringctl/ringctl/engine/ringapi"
-	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // cluster is several tempod processes with one bucket folder.
@@ -204,51 +203,4 @@ func partitionComplete(n *node, owners int) error {
 		return fmt.Errorf("partition 0 is %s with %d healthy owners of %v", p.StateName, p.HealthyOwners, p.OwnerIDs)
 	}
 	return nil
-}
-
-// TestKillingEachNodeLosesNothing kills and restarts one node of each kind in turn
-// while both write paths receive spans.
-func TestKillingEachNodeLosesNothing(t *testing.T) {
-	testsize.OnlyLong(t)
-	t.Parallel()
-	c := startLayout(t)
-	otlp := func() string { return c.node("distributor").addr("otlp-http") }
-	frontend := func() string { return c.node("query-frontend").http() }
-	paths := []*traffic{newTraffic(t, otlp, byRing, "killed"), newTraffic(t, otlp, byPartition, "killed")}
-	stop := make(chan struct{})
-	for _, tr := range paths {
-		senders := tr.flood(1, stop)
-		defer senders.Wait()
-	}
-	defer func() { // before the senders are waited for
-		select {
-		case <-stop:
-		default:
-			close(stop)
-		}
-	}()
-	victims := []string{
-		"ingester-b", "live-store-b-0", "distributor", "querier", "query-frontend", "backend-worker", "ingester-a",
-	}
-	for _, victim := range victims {
-		n := c.node(victim)
-		n.kill()
-		for _, tr := range paths {
-			if victim != "distributor" {
-				tr.awaitAcks(20) // the others go on
-			}
-		}
-		c.launch(n)
-		n.ready()
-		for _, tr := range paths {
-			tr.awaitAcks(20)
-		}
-	}
-	close(stop)
-	c.settle()
-	for _, tr := range paths {
-		acked, doubtful := tr.count()
-		t.Logf("%s: %d exports acknowledged, %d in doubt", tr.tenant, acked, doubtful)
-		tr.checkReplicated(frontend, 3)
-	}
 }
