@@ -54,8 +54,13 @@ func TestUpgradeSettlesBlocks(t *testing.T) {
 		}
 	}
 	mergeUntil(tempod(t), "compaction_window: 1m, remove_copies_after: 1s", hasNoCopies)
+	settled := visibleBlocks(t, filepath.Join(dir, "blocks"))
 	mergeUntil(old, "compaction_window: 6h, max_input_blocks: 2", func(blocks []*block.Meta) error {
-		if !slices.ContainsFunc(blocks, func(m *block.Meta) bool { return m.Level > 1 && !m.Settled }) {
+		// Releases that know settling pass the mark on to the merged block, so only its level shows the merge.
+		isNew := func(m *block.Meta) bool {
+			return m.Level > 1 && !slices.ContainsFunc(settled, func(before *block.Meta) bool { return before.ID == m.ID })
+		}
+		if !slices.ContainsFunc(blocks, isNew) {
 			return errors.New("no settled block has been merged")
 		}
 		return nil
