@@ -21,11 +21,6 @@ type step []string
 
 func (s step) String() string { return strings.Join(s, " ") }
 
-// names returns the arguments that are not options.
-func (s step) names() []string {
-	return slices.DeleteFunc(slices.Clone(s[1:]), func(word string) bool { return strings.Contains(word, "=") })
-}
-
 // option returns the value of an argument such as age=3h, or "".
 func (s step) option(name string) string {
 	for _, word := range s {

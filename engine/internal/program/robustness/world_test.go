@@ -83,7 +83,11 @@ var played time.Duration
 // play runs a history, ends all faults, and checks that the cluster recovers.
 func play(t *testing.T, h history, o options) (result outcome) {
 	root := scratchDirectory(t)
-	defer os.RemoveAll(root)
+	defer func() {
+		if err := os.RemoveAll(root); err != nil {
+			t.Error(err)
+		}
+	}()
 	played++
 	defer watchForFreezes(h)()
 	synctest.Test(t, func(t *testing.T) {
