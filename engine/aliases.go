@@ -46,6 +46,8 @@ type (
 	BucketConfig = config.BucketConfig
 	// InstanceConfig identifies this process in the rings that it joins.
 	InstanceConfig = config.InstanceConfig
+	// AnnouncedPorts holds the ports that a process announces in its rings.
+	AnnouncedPorts = config.AnnouncedPorts
 	// ServerConfig configures the listeners for the HTTP API and for other nodes.
 	ServerConfig = config.ServerConfig
 	// MemoryConfig sets the soft memory limit of the process.
