@@ -7,6 +7,7 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"errors"
+	"maps"
 	"sync"
 	"time"
 
@@ -95,6 +96,13 @@ func (m *simStore) add(spans ...span) ([]recent.Arrival, error) {
 		out = append(out, recent.Arrival{Trace: x.id, Keys: x.key, At: time.Now().UnixNano()})
 	}
 	return out, nil
+}
+
+// spansNow returns a copy of the spans. A timer may wake a repair as soon as the check has ended.
+func (m *simStore) spansNow() map[uint64]held {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return maps.Clone(m.spans)
 }
 
 func (m *simStore) has(key uint64) bool {

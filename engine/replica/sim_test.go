@@ -516,8 +516,9 @@ func (s *sim) running(id string) *replica.Reconciler {
 
 func (s *sim) checkPromise(n *node, p replica.Promise) error {
 	peer := s.nodes[slices.IndexFunc(s.nodes, func(m *node) bool { return m.id == p.Peer })]
-	for key, x := range peer.store.spans {
-		_, here := n.store.spans[key]
+	ofPeer, own := peer.store.spansNow(), n.store.spansNow()
+	for key, x := range ofPeer {
+		_, here := own[key]
 		if here || x.counted.IsZero() || !x.counted.Before(p.Before) || s.bucket.has(key, -1) {
 			continue
 		}
@@ -539,7 +540,10 @@ func (s *sim) checkCovered(n *node) error {
 			return err
 		}
 		token := trace.Token(simTenant, trace.ID(id))
-		if !n.store.stored[binary.BigEndian.Uint64(id[16:])] &&
+		n.store.mu.Lock()
+		wasStored := n.store.stored[binary.BigEndian.Uint64(id[16:])]
+		n.store.mu.Unlock()
+		if !wasStored &&
 			slices.ContainsFunc(owned, func(r ring.TokenRange) bool { return r.First <= token && token <= r.Last }) {
 			return fmt.Errorf("invariant 7: covers a block of trace %s, whose span it has never stored", trace.ID(id))
 		}
