@@ -17,7 +17,7 @@ import (
 	"github.com/ringctl/ringctl/engine/panics"
 )
 
-// proof says where the spans of a replaced block are. It keeps a block from being compared in every cycle while it
+// proof locates the spans of a replaced block. It keeps a block from being compared in every cycle while it
 // cannot be removed.
 type proof struct {
 	at     time.Time

@@ -32,7 +32,7 @@ func (d *decline) covers(view uint64, keys ring.TokenRange) bool {
 	return d != nil && d.view == view && (d.has == nil || d.has(keys.First) || d.has(keys.Last))
 }
 
-// declinedFor is how long a querier remembers a decline. Without that memory, each query would take two rounds for as
+// declinedFor limits a querier's memory of a decline. Without that memory, each query would take two rounds for as
 // long as a replica copies.
 const declinedFor = 5 * time.Second
 

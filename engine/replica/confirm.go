@@ -158,7 +158,7 @@ func (r *Reconciler) refuseForCopy(f *confirmation, err error) error {
 		return decline(err, requested(nil))
 	}
 	r.m.unconfirmed.Inc()
-	r.repairs.hurry(r.cfg.Now())
+	r.repairs.skipRests(r.cfg.Now())
 	return err
 }
 

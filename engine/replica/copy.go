@@ -75,7 +75,7 @@ func (r *Reconciler) copy(ctx context.Context, t *transfer) error {
 	return nil
 }
 
-// copyAbsent copies those of some listed spans that are not here, and returns how many.
+// copyAbsent copies the listed spans that are not here, and returns how many.
 func (r *Reconciler) copyAbsent(ctx context.Context, t *transfer, keys []uint64) (int, error) {
 	missing, began := setOf(keys), r.cfg.Now()
 	if err := r.removeHeld(ctx, t, missing); err != nil {

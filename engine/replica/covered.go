@@ -81,7 +81,7 @@ func (c *core) coverFor(tokens *scope, tenantID string, ids []block.ID, now time
 	}
 }
 
-// uncovered returns those of some blocks that are not covered for the wanted tokens.
+// uncovered returns the given blocks that are not covered for the wanted tokens.
 func (c *core) uncovered(tenantID string, ids []block.ID, wanted scopes) []block.ID {
 	return slices.DeleteFunc(slices.Clone(ids), func(id block.ID) bool {
 		return wanted.suffices(c.covered[blockKey{tenantID, id}].scope)

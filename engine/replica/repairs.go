@@ -52,7 +52,7 @@ func (p *repairs) copied(spans int, now time.Time) {
 	}
 }
 
-func (p *repairs) hurry(now time.Time) {
+func (p *repairs) skipRests(now time.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.urgent = now

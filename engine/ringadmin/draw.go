@@ -42,7 +42,7 @@ const (
 	hues = 8
 )
 
-// hueOf returns the class with the color of an instance: that of its zone, or its own in a small ring with one zone.
+// hueOf returns the class with the color of an instance: its zone's color, or its own in a small ring with one zone.
 func hueOf(p *tracks.Picture, holder int) string {
 	var zones []string
 	for _, h := range p.Holders {

@@ -59,7 +59,7 @@ func (p *picture) tint(shade int) float64 {
 	return [tracks.Shades]float64{0, 0.32, 0.17}[shade]
 }
 
-// hue returns the style of a holder: that of its zone, or its own in a small ring with one zone.
+// hue returns the style of a holder: its zone's style, or its own in a small ring with one zone.
 func (p *picture) hue(holder int32) (st widget.Style, own bool) {
 	h := &p.Holders[holder]
 	otherZone := func(o tracks.Holder) bool { return o.Zone != h.Zone }

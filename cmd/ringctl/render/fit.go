@@ -8,7 +8,7 @@ import (
 )
 
 const (
-	// wideGap separates columns, narrowGap those of a table that has to be fitted.
+	// wideGap separates columns, and narrowGap replaces it in a table that has to be fitted.
 	wideGap, narrowGap = 3, 2
 	// leastProse is the width below which wrapped sentences are hard to read.
 	leastProse = 28

@@ -17,7 +17,7 @@ func (e *entry) meta() *block.Meta {
 		Replaces: e.replaces, Level: e.level}
 }
 
-// soundNear returns those of some blocks that are sound and may have spans of a block.
+// soundNear returns the candidates that are sound and may have spans of a block.
 func soundNear(e *entry, blocks []*entry) (metas []*block.Meta) {
 	for _, o := range blocks {
 		if !o.Damaged && (o.overlaps(e) || (o.Tenant == e.Tenant && slices.Contains(o.replaces, e.ID))) {

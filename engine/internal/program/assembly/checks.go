@@ -83,7 +83,7 @@ func (e *Engine) checkedTenants() []string {
 	return ids
 }
 
-// describeChecks adds the checks to the description of this process. Their failures count like those of real requests,
+// describeChecks adds the checks to the description of this process. Their failures count like failed real requests,
 // unless the process fails alone: it is then not ready, so clients use another one.
 func (e *Engine) describeChecks(n *ringapi.Node) {
 	if w := e.witnesses[ringapi.RequestsWrites]; w != nil {

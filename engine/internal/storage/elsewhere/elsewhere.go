@@ -52,7 +52,7 @@ type Others struct {
 	Deleted []trace.ID
 }
 
-// Result says where the spans of a block are.
+// Result locates the spans of a block.
 type Result struct {
 	// All reports that each span is in one of the blocks In, or is deleted. Only then may the block be dropped.
 	All bool
