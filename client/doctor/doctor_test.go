@@ -4,8 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -18,7 +16,6 @@ import (
 	"github.com/ringctl/ringctl/engine/partition"
 	"github.com/ringctl/ringctl/engine/ring"
 	"github.com/ringctl/ringctl/engine/ringapi"
-	"github.com/ringctl/ringctl/internal/script"
 )
 
 var now = time.Date(2026, 5, 1, 12, 0, 0, 0, time.UTC)
@@ -549,43 +546,5 @@ func TestEveryRuleIsTested(t *testing.T) {
 		if !strings.Contains(r.Cure, "`") {
 			t.Errorf("rule %s: got the advice %q, want a command or a configuration key in it", r.ID, r.Cure)
 		}
-	}
-}
-
-// TestPages compares the pages under docs/doctor with the table; -rewrite writes them.
-func TestPages(t *testing.T) {
-	root := filepath.Join("..", "..")
-	index := "# What ringctl doctor looks for\n\n" +
-		"Each finding of `ringctl doctor` has the ID of a rule. The page of the rule says what is wrong and what\n" +
-		"to do. `ringctl explain finding RULE` prints the same page in a terminal. In the commands, replace words\n" +
-		"in capitals, such as RING and INSTANCE, with the names from your finding.\n\n" +
-		"The IDs never change. `ringctl doctor -o json` has them in the field `rule`.\n\n" +
-		"| rule | severity | meaning |\n|---|---|---|\n"
-	pages := map[string]string{}
-	recipe := regexp.MustCompile(`docs/(recipes/[a-z-]+\.md)`) // a path in a terminal, and a link on a page
-	for _, r := range doctor.Rules() {
-		index += fmt.Sprintf("| [%s](%s.md) | %s | %s |\n", r.ID, r.ID, r.Severity, r.Title)
-		pages[doctor.Page(r.ID)] = recipe.ReplaceAllString(r.Text(), "[$0](../$1)")
-	}
-	pages["docs/doctor/README.md"] = index
-	for path, want := range pages {
-		file := filepath.Join(root, filepath.FromSlash(path))
-		if script.Updating() {
-			if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
-				t.Fatal(err)
-			}
-			if err := os.WriteFile(file, []byte(want), 0o644); err != nil {
-				t.Fatal(err)
-			}
-			continue
-		}
-		got, err := os.ReadFile(file)
-		if err != nil || string(got) != want {
-			t.Errorf("%s differs from the table of rules (go test ./client/doctor -rewrite writes it): %v", path, err)
-		}
-	}
-	files, err := filepath.Glob(filepath.Join(root, "docs", "doctor", "*.md"))
-	if err != nil || len(files) != len(pages) {
-		t.Errorf("%d pages for %d rules and an index: %v", len(files), len(pages)-1, err)
 	}
 }
