@@ -22,7 +22,9 @@ import (
 func documents(t *testing.T) map[string]string {
 	t.Helper()
 	texts := map[string]string{}
-	for _, pattern := range []string{"../*.md", "*.md", "*/*.md", "../deploy/*/*.md", "../bench/*.md"} {
+	for _, pattern := range []string{
+		"../*.md", "*.md", "*/*.md", "../deploy/*/*.md", "../bench/*.md", "../engine/*.md",
+	} {
 		paths, err := filepath.Glob(pattern)
 		if err != nil {
 			t.Fatal(err)
@@ -56,12 +58,16 @@ var (
 	punctuation = regexp.MustCompile(`[^\w -]`)
 )
 
+func anchorOf(title string) string {
+	return strings.ReplaceAll(punctuation.ReplaceAllString(strings.ToLower(title), ""), " ", "-")
+}
+
 func TestAnchorsLeadToHeadings(t *testing.T) {
 	for path, text := range documents(t) {
 		for _, m := range anchorLink.FindAllStringSubmatch(text, -1) {
 			target, err := os.ReadFile(filepath.Join(filepath.Dir(path), cmp.Or(m[1], filepath.Base(path))))
 			found := slices.ContainsFunc(heading.FindAllStringSubmatch(string(target), -1), func(h []string) bool {
-				return strings.ReplaceAll(punctuation.ReplaceAllString(strings.ToLower(h[1]), ""), " ", "-") == m[2]
+				return anchorOf(h[1]) == m[2]
 			})
 			if err == nil && !found { // TestLinksLeadSomewhere reports a missing page
 				t.Errorf("%s links to %s#%s, which is no heading", path, m[1], m[2])

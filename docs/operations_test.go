@@ -9,8 +9,7 @@ import (
 )
 
 func TestEveryAlertHasARunbook(t *testing.T) {
-	texts := documents(t)
-	page := texts["operations.md"] + texts["reference/alerts.md"]
+	page := documents(t)["operations.md"]
 	files, err := filepath.Glob("../contrib/prometheus/*-rules.yaml")
 	if err != nil {
 		t.Fatal(err)
@@ -24,7 +23,7 @@ func TestEveryAlertHasARunbook(t *testing.T) {
 		}
 		for _, m := range alerts {
 			if !strings.Contains(page, "### "+m[1]+"\n") && !strings.Contains(page, "\n| `"+m[1]+"` |") {
-				t.Errorf("operations.md and reference/alerts.md have no entry for %s of %s", m[1], file)
+				t.Errorf("operations.md has no entry for %s of %s", m[1], file)
 			}
 		}
 	}

@@ -42,7 +42,7 @@ var notRun = map[string]string{
 	"recipes/go.md":                 noCommands,
 	"recipes/guard.md":              "it needs Kubernetes",
 	"recipes/migrate-from-tempo.md": "it needs Kubernetes",
-	"recipes/scale.md":              noCommands,
+	"recipes/upgrade.md":            noCommands,
 }
 
 // threeIngesters stands in for the reader's cluster and for the script that restarts one of its instances.
@@ -139,6 +139,7 @@ func readings(pages map[string]string) map[string]reading {
 				"ingester --run": "ingester --stable-for 1s --run",
 			},
 		},
+		"recipes/scale.md":           {before: practiceFiles},
 		"recipes/scripts.md":         {before: practiceFiles},
 		"recipes/traces.md":          {before: oneTrace},
 		"recipes/troubleshooting.md": {before: oneTrace[:1]},

@@ -20,11 +20,6 @@
 //
 // # Layers
 //
-// The table in internal/layers lists what each package may import.
-//
-//	domain      trace, tenant, ring, partition, traceql, columnar, query, ringapi
-//	transport   kv, gossip, membership, peer
-//	storage     wal, bucket, block, recent, catalog, compactor
-//	components  receiver, distributor, replica, ingester, livestore, querier, frontend, backendworker, generator, ringadmin
-//	assembly    internal/cli → internal/assembly → internal/config → internal/tempoconfig
+// README.md in this directory sorts the packages below engine by layer. The table in internal/layers lists what each
+// package may import.
 package engine

@@ -9,13 +9,17 @@ import (
 )
 
 func TestDocumentHasTheTables(t *testing.T) {
-	text, err := os.ReadFile("../../docs/explanations/scaling.md")
-	if err != nil {
-		t.Fatal(err)
+	var text []byte
+	for _, page := range []string{"explanations/scaling.md", "development/large-buckets.md"} {
+		part, err := os.ReadFile("../../docs/" + page)
+		if err != nil {
+			t.Fatal(err)
+		}
+		text = append(text, part...)
 	}
 	for table := range strings.SplitSeq(tables(), "\n\n") {
 		if !strings.Contains(string(text), strings.TrimSpace(table)) {
-			t.Errorf("docs/explanations/scaling.md lacks this table of go run ./bench/scale:\n%s", table)
+			t.Errorf("scaling.md and large-buckets.md lack this table of go run ./bench/scale:\n%s", table)
 		}
 	}
 }

@@ -15,7 +15,10 @@ import yaml  # type: ignore[import-untyped]
 REPOSITORY = "https://github.com/ringctl/ringctl"
 ROOT = Path(__file__).resolve().parents[2]
 PROGRAMS = Path(os.environ.get("RINGCTL_TEST_BIN", ROOT / "bin"))
-SOURCES = ["docs/**/*.md", "docs/pictures/*", "docs/reference/*.yaml", "*.md", "bench/*.md", "deploy/*/*.md"]
+PAGES = ["docs/**/*.md", "*.md", "bench/*.md", "deploy/*/*.md", "engine/*.md"]
+SOURCES = [*PAGES, "docs/pictures/*", "docs/reference/*.yaml"]
+POINTER = re.compile(r"# .*\n\nSee \[.*\]\((.*)\)\.\n")  # a file that only keeps an address alive
+NOT_SEARCHED = b"---\nsearch: {exclude: true}\n---\n"
 TEMPOD_COMMANDS = ["", "backup", "restore"]  # the help of tempod describes its other commands
 
 
@@ -81,12 +84,23 @@ def expand(nav: Any, unlisted: set[str]) -> Any:
     return items
 
 
-def convert(source: str, included: set[str]) -> str:
+def pointers_among(sources: set[str]) -> dict[str, str]:
+    """Returns the files that only point to another page, each with the path and the anchor of its target."""
+    texts = {source: (ROOT / source).read_text("utf-8") for source in sources if source.endswith(".md")}
+    return {
+        source: posixpath.normpath(posixpath.join(posixpath.dirname(source), match[1]))
+        for source, text in texts.items()
+        if (match := POINTER.fullmatch(text))
+    }
+
+
+def convert(source: str, included: set[str], pointers: dict[str, str]) -> str:
     """Returns a page with its links pointing into the site, or to the repository for files that the site lacks."""
 
     def relink(match: re.Match[str]) -> str:
         target = posixpath.normpath(posixpath.join(posixpath.dirname(source), match[1]))
-        if target in included:
+        target = pointers.get(target, target)
+        if target.partition("#")[0] in included:
             return "](" + posixpath.relpath(uri_of(target), posixpath.dirname(uri_of(source)))
         if not (ROOT / target).exists():
             raise SystemExit(f"{source} links to {match[1]}, which does not exist")
@@ -103,15 +117,21 @@ def convert(source: str, included: set[str]) -> str:
 def main() -> None:
     sources = {path.relative_to(ROOT).as_posix() for pattern in SOURCES for path in ROOT.glob(pattern)}
     files = {f"commands/{name}.md": text.encode() for name, text in command_pages().items()}
-    for source in sources:
+    pointers = pointers_among(sources)
+    for source in sources - set(pointers):
         is_page = source.endswith(".md")
-        files[uri_of(source)] = convert(source, sources).encode() if is_page else (ROOT / source).read_bytes()
+        files[uri_of(source)] = convert(source, sources, pointers).encode() if is_page else (ROOT / source).read_bytes()
 
     config = yaml.safe_load((ROOT / "docs/site/site.yaml").read_text("utf-8"))
     unlisted = set(fnmatch.filter(files, "*.md")) - set(listed(config["nav"]))
     config["nav"] = expand(config["nav"], unlisted)
     if wrong := unlisted | (set(listed(config["nav"])) - set(files)):
         raise SystemExit(f"the navigation in docs/site/site.yaml and the pages differ in {sorted(wrong)}")
+
+    redirects = {uri_of(source): uri_of(target) for source, target in pointers.items()}
+    config["plugins"] = ["search", {"redirects": {"redirect_maps": redirects}}]
+    for uri in list(listed([part["For developers"] for part in config["nav"] if "For developers" in part]))[1:]:
+        files[uri] = NOT_SEARCHED + files[uri]
 
     out = ROOT / "build" / config["docs_dir"]
     shutil.rmtree(out, ignore_errors=True)

@@ -27,6 +27,7 @@ nav:
       - recipes/practice.md
   - Recipes:
       - recipes/troubleshooting.md
+      - operations.md
       - Operate rings:
           - recipes/ringctl.md
           - recipes/dashboard.md
@@ -39,7 +40,7 @@ nav:
           - recipes/scripts.md
           - recipes/go.md
       - Use traces: [recipes/connect.md, recipes/traces.md, recipes/find-a-cause.md, recipes/metrics-generator.md]
-      - Operate tempod: [recipes/production.md, operations.md, recipes/*]
+      - Operate tempod: [recipes/production.md, recipes/*]
       - Deploy: [project/deploy/*]
   - Configuration: [configuration.md, configuration/*]
   - Explanations: [explanations/concepts.md, explanations/*]
@@ -47,11 +48,18 @@ nav:
   - Reference:
       - reference/*
       - Doctor findings: [doctor/README.md, doctor/*]
-      - Formats: [formats/*]
-  - Project:
-      - project/*
+      - project/CHANGELOG.md
+      - project/SECURITY.md
+  # The search finds only the first page of this part, so that the other pages never outrank the manual.
+  - For developers:
+      - development/README.md
       - architecture.md
+      - project/engine/README.md
+      - project/CONTRIBUTING.md
       - robustness.md
+      - project/bench/RESULTS.md
       - thresholds.md
+      - development/*
       - dependencies.md
       - Decisions: [decisions/*]
+      - Formats: [formats/*]

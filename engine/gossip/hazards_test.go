@@ -9,12 +9,12 @@ import (
 	"testing"
 )
 
-// TestHazardsAreHeld checks that every hazard in docs/explanations/hazards.md names an existing test, with its
+// TestHazardsAreHeld checks that every hazard in docs/development/hazards.md names an existing test, with its
 // script or vector
 // file.
 func TestHazardsAreHeld(t *testing.T) {
 	root := filepath.Join("..", "..")
-	page, err := os.ReadFile(filepath.Join(root, "docs", "explanations", "hazards.md"))
+	page, err := os.ReadFile(filepath.Join(root, "docs", "development", "hazards.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
