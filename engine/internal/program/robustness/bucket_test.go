@@ -2,6 +2,7 @@ package robustness
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -42,8 +43,8 @@ type object struct {
 
 func newStore() *store { return &store{objects: map[string]object{}, condition: bucketUp} }
 
-func (s *store) find(name string) (object, error) {
-	if err := bucket.CheckName(name); err != nil {
+func (s *store) find(ctx context.Context, name string) (object, error) {
+	if err := cmp.Or(ctx.Err(), bucket.CheckName(name)); err != nil {
 		return object{}, err
 	}
 	s.mu.Lock()
@@ -55,16 +56,13 @@ func (s *store) find(name string) (object, error) {
 	return o, nil
 }
 
-func (s *store) Put(_ context.Context, name string, r io.Reader, size int64) error {
-	if err := bucket.CheckName(name); err != nil {
+func (s *store) Put(ctx context.Context, name string, r io.Reader, size int64) error {
+	if err := cmp.Or(ctx.Err(), bucket.CheckName(name)); err != nil {
 		return err
 	}
-	data, err := io.ReadAll(r)
+	data, err := io.ReadAll(bucket.ExactReader(ctx, r, size))
 	if err != nil {
 		return fmt.Errorf("put %s: %w", name, err)
-	}
-	if size >= 0 && int64(len(data)) != size {
-		return fmt.Errorf("put %s: got %d bytes, want %d", name, len(data), size)
 	}
 	s.mu.Lock()
 	s.objects[name] = object{data, time.Now()}
@@ -75,35 +73,41 @@ func (s *store) Put(_ context.Context, name string, r io.Reader, size int64) err
 	return nil
 }
 
-func (s *store) Get(_ context.Context, name string) (io.ReadCloser, error) {
-	o, err := s.find(name)
+func (s *store) Get(ctx context.Context, name string) (io.ReadCloser, error) {
+	o, err := s.find(ctx, name)
 	if err != nil {
 		return nil, err
 	}
 	return io.NopCloser(bytes.NewReader(o.data)), nil
 }
 
-func (s *store) ReadAt(_ context.Context, name string, p []byte, off int64) (int, error) {
-	o, err := s.find(name)
+func (s *store) ReadAt(ctx context.Context, name string, p []byte, off int64) (int, error) {
+	o, err := s.find(ctx, name)
 	if err != nil || len(p) == 0 {
 		return 0, err
 	}
 	return bytes.NewReader(o.data).ReadAt(p, off)
 }
 
-func (s *store) Stat(_ context.Context, name string) (bucket.Object, error) {
-	o, err := s.find(name)
+func (s *store) Stat(ctx context.Context, name string) (bucket.Object, error) {
+	o, err := s.find(ctx, name)
 	return bucket.Object{Name: name, Size: int64(len(o.data)), Modified: o.modified}, err
 }
 
-func (s *store) Delete(_ context.Context, name string) error {
+func (s *store) Delete(ctx context.Context, name string) error {
+	if err := cmp.Or(ctx.Err(), bucket.CheckName(name)); err != nil {
+		return err
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	delete(s.objects, name)
-	return bucket.CheckName(name)
+	return nil
 }
 
-func (s *store) List(_ context.Context, prefix string, f func(bucket.Object) error) error {
+func (s *store) List(ctx context.Context, prefix string, f func(bucket.Object) error) error {
+	if err := ctx.Err(); err != nil {
+		return err
+	}
 	found := map[string]bucket.Object{}
 	s.mu.Lock()
 	for name, o := range s.objects {
