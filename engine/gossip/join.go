@@ -94,6 +94,9 @@ func (c *Cluster) startBackground(ctx context.Context, cancel context.CancelCaus
 	})
 	c.wg.Go(func() { c.every(ctx, max(c.cfg.ObsoleteEntriesTimeout/2, time.Second), c.expire) })
 	c.wg.Go(func() { c.sendAllLarge(ctx) })
+	if c.cfg.PullPushInterval > 0 {
+		c.wg.Go(func() { c.catchUpAfterSilences(ctx) })
+	}
 	if c.cfg.NotifyInterval > 0 {
 		c.wg.Go(func() { c.every(ctx, c.cfg.NotifyInterval, c.watch.flush) })
 	}

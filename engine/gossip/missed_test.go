@@ -37,3 +37,21 @@ func allSeeds(n int) []string {
 	}
 	return seeds
 }
+
+// TestStateIsFetchedAfterALongSilence cuts a node off until gossip has given up on a change. The node must have the
+// change as soon as it hears the others again, long before the periodic exchange of the whole state.
+func TestStateIsFetchedAfterALongSilence(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		nw, nodes := simulate(t, 5, func(_ int, cfg *Config) {
+			cfg.PullPushInterval, cfg.RejoinInterval, cfg.JoinMembers = time.Hour, 0, allSeeds(5)
+		})
+		await(t, "five members", time.Minute, func() bool { return len(nodes[4].Members()) == 5 })
+		nw.split(1, ip(4))
+		nodes[0].set(t, "partition", "inactive")
+		if err := clock.Sleep(t.Context(), longSilence+5*time.Second); err != nil {
+			t.Fatal(err)
+		}
+		nw.split(0, ip(4))
+		await(t, "the change", 10*time.Second, func() bool { return strings.Contains(nodes[4].view(), "inactive") })
+	})
+}

@@ -69,6 +69,7 @@ type transport struct {
 	packets   chan *memberlist.Packet
 	streams   chan net.Conn
 	calls     atomic.Pointer[CallHandler]
+	silence   *silenceWatch
 	cluster   *Cluster // admits messages; nil for a guest
 
 	ctx     context.Context // done at shutdown
@@ -99,6 +100,7 @@ func newTransport(
 		packets:  make(chan *memberlist.Packet, cfg.ReceivedMessagesQueueSize),
 		streams:  make(chan net.Conn), writers: make(chan struct{}, cfg.MaxConcurrentWrites),
 		cluster: of, ctx: ctx, stop: stop, failing: map[string]bool{}, writing: map[string]int{},
+		silence: newSilenceWatch(),
 	}
 	t.acceptPlain, t.dialPlain = cfg.AcceptPlain && !cfg.TLSEnabled, cfg.DialPlain && !cfg.TLSEnabled
 	addrs := cfg.BindAddr
@@ -283,6 +285,7 @@ func (t *transport) receive(conn io.Reader, envelope wire.Envelope) error {
 	}
 	// memberlist answers a ping without a source address to From, so it must be the advertised address.
 	in := &memberlist.Packet{Buf: bytes.Clone(msg), From: address(from), Timestamp: time.Now()}
+	t.silence.notePacket()
 	select {
 	case t.packets <- in:
 		return nil
@@ -373,6 +376,9 @@ func (t *transport) release(addr string) {
 
 // recordResult remembers whether the last write to addr succeeded.
 func (t *transport) recordResult(addr string, err error) {
+	if err == nil {
+		t.silence.notePacket()
+	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if err != nil {
