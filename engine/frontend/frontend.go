@@ -10,6 +10,7 @@ package frontend
 import (
 	"context"
 	"log/slog"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -105,6 +106,7 @@ type Frontend struct {
 	runner      JobRunner
 	load        querierLoad
 	outstanding outstanding
+	failed      atomic.Uint64           // see FailedQueries
 	outcomes    outcomes.Recorder[bool] // by whether they are metrics queries
 	now         func() time.Time
 	log         *slog.Logger

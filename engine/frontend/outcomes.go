@@ -27,11 +27,18 @@ func (f *Frontend) recordOutcome(op string, took time.Duration, err error) {
 	case code == codes.OK || code == codes.NotFound:
 		f.outcomes.Record(isMetrics, nil, f.now)
 	case code == codes.Canceled && took >= abandonedAfter:
+		f.failed.Add(1)
 		f.outcomes.Record(isMetrics, context.DeadlineExceeded, f.now)
 	case httpStatus(err) >= 500:
+		f.failed.Add(1)
 		f.outcomes.Record(isMetrics, err, f.now)
 	}
 }
+
+// FailedQueries counts all queries that have failed for a fault of the cluster, or have run out of time.
+//
+// Not for use outside this module.
+func (f *Frontend) FailedQueries() uint64 { return f.failed.Load() }
 
 // Failures counts the latest queries of the kind that fails most, if one has failed in the last seconds; otherwise it
 // returns nil.

@@ -40,6 +40,8 @@ type Result struct {
 	Public string
 	// Degraded reports that a request would succeed, but not all of its calls.
 	Degraded bool
+	// Shared reports that the failure lies in something that all processes use. The process then stays ready.
+	Shared bool
 }
 
 // Config describes a check.
@@ -63,6 +65,7 @@ type Witness struct {
 	isClean  bool          // the last check has found nothing
 	failures int           // in a row
 	failing  time.Time     // the end of the first of these
+	isShared bool          // see [Result.Shared]
 	isLogged bool          // the log has this failure
 	began    time.Time     // of the running check; zero without one
 	next     chan struct{} // closed at the end of the next check that begins
@@ -124,12 +127,13 @@ func (w *Witness) record(r Result) bool {
 		return w.isClean
 	}
 	w.failures++
+	w.isShared = r.Shared
 	if w.failures == 1 {
 		w.failing = time.Now()
 	}
 	if w.failures > 1 || errors.Is(r.Err, ErrTimeout) {
 		w.report.Error = r.Public
-		if !w.report.Fails() {
+		if !w.report.Fails() || r.Shared {
 			w.report.State = ringapi.CheckFails
 		}
 	}
@@ -154,7 +158,7 @@ func (w *Witness) askOthers(ctx context.Context) {
 		case <-tick.C:
 		}
 		w.mu.Lock()
-		since, isDue := w.failing, w.report.Fails() && time.Since(w.failing) > Period+Patience
+		since, isDue := w.failing, w.report.Fails() && !w.isShared && time.Since(w.failing) > Period+Patience
 		w.mu.Unlock()
 		if !isDue {
 			continue
@@ -164,7 +168,7 @@ func (w *Witness) askOthers(ctx context.Context) {
 			state = ringapi.CheckFailsAlone
 		}
 		w.mu.Lock()
-		if w.report.Fails() && w.failing.Equal(since) {
+		if w.report.Fails() && !w.isShared && w.failing.Equal(since) {
 			w.report.State = state
 		}
 		w.mu.Unlock()

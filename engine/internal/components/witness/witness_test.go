@@ -16,6 +16,7 @@ import (
 type process struct {
 	*Witness
 	fails, hangs atomic.Bool
+	isShared     atomic.Bool
 	checks       atomic.Int64
 	other        atomic.Pointer[process]
 }
@@ -38,7 +39,7 @@ func (p *process) check(ctx context.Context) Result {
 		return Result{Err: ctx.Err()}
 	}
 	if p.fails.Load() {
-		return Result{Err: errors.New("tenant a has no ring"), Public: "no ring"}
+		return Result{Err: errors.New("tenant a has no ring"), Public: "no ring", Shared: p.isShared.Load()}
 	}
 	return Result{}
 }
@@ -89,5 +90,16 @@ func TestOnlyAProcessThatFailsAloneIsNotReady(t *testing.T) {
 		b.fails.Store(true)
 		a.want(t, 10*time.Second, ringapi.CheckFails, "no ring")
 		b.want(t, time.Minute, ringapi.CheckFails, "no ring")
+	})
+}
+
+func TestASharedFaultLeavesAProcessReady(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p, unaware := start(t), start(t)
+		p.other.Store(unaware)
+		p.fails.Store(true)
+		p.want(t, time.Minute, ringapi.CheckFailsAlone, "no ring")
+		p.isShared.Store(true)
+		p.want(t, time.Minute, ringapi.CheckFails, "no ring")
 	})
 }

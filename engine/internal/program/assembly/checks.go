@@ -29,14 +29,18 @@ func (e *Engine) openChecks() error {
 	if e.distributor != nil {
 		e.addWitness(ringapi.RequestsWrites, config.RingDistributor, func(ctx context.Context) witness.Result {
 			e.awaitFirstView(ctx)
-			return witness.Result(e.distributor.Check(ctx, e.checkedTenants()))
+			r := e.distributor.Check(ctx, e.checkedTenants())
+			return witness.Result{Err: r.Err, Public: r.Public, Degraded: r.Degraded}
 		})
 	}
 	if e.frontend != nil { // it has no ring, but often shares a process with a querier
-		e.addWitness(ringapi.RequestsQueries, config.RingQuerier, func(ctx context.Context) (r witness.Result) {
+		ofBucket := &bucketCheck{e: e}
+		e.addWitness(ringapi.RequestsQueries, config.RingQuerier, func(ctx context.Context) witness.Result {
+			r := ofBucket.run(ctx)
 			for _, id := range e.checkedTenants() {
 				if r.Err == nil {
-					r.Public, r.Err = e.frontend.Check(ctx, id)
+					public, err := e.frontend.Check(ctx, id)
+					r = witness.Result{Err: err, Public: public}
 				}
 			}
 			return r
