@@ -24,17 +24,11 @@ var (
 		"A partition is called safe to remove after its owners were forgotten, although they had not uploaded their spans."}
 	pausedTrace = &knownFault{"paused-trace-is-split",
 		"A trace that pauses for long is evaluated in two parts."}
-	headlineWithoutWitness = &knownFault{"headline-without-witness",
-		"The headline says that requests work although a process cannot serve them."}
-	staleAfterHang = &knownFault{"stale-ring-after-hang",
-		"A process that has hung for longer than the heartbeat timeout refuses requests until gossip has reached it."}
 
 	knownFaults = []*knownFault{
 		restartForgets, departureUnrecorded, forgetLosesSpans, autoForget, lostDisks, partitionCalledSafe,
-		pausedTrace, headlineWithoutWitness, staleAfterHang,
+		pausedTrace,
 	}
-	// rareFaults have no history in testdata/known, because no history is known that shows them in every run.
-	rareFaults = []*knownFault{headlineWithoutWitness, staleAfterHang}
 )
 
 // facts holds what the test knows beyond the model. It serves only to recognize known faults.
@@ -43,8 +37,6 @@ type facts struct {
 	// whole since.
 	amnesia    bool
 	wholeSince time.Time // zero while a member is absent
-	// resumedAt is the last time at which a process that takes requests or jobs stopped hanging.
-	resumedAt time.Time
 	// splitUntil is the end of the last split.
 	splitUntil time.Time
 }
@@ -149,14 +141,3 @@ func (w *world) explainSplitTrace(late *span) *knownFault {
 	}
 	return nil
 }
-
-// explainRefusal returns the known fault through which a request may fail although it should succeed, or nil.
-func (w *world) explainRefusal(r request) *knownFault {
-	if r.from.Before(w.facts.resumedAt.Add(15 * time.Second)) {
-		return staleAfterHang
-	}
-	return nil
-}
-
-// explainHeadline returns the known fault through which the headline misses the failures of a node, or nil.
-func (w *world) explainHeadline(*node) *knownFault { return headlineWithoutWitness }

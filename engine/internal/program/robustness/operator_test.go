@@ -51,17 +51,6 @@ func (w *world) apply(limit time.Duration, force bool, plan func(context.Context
 	})
 }
 
-// readHeadline returns the headline of ringctl status, or an empty one if no node responds.
-func (w *world) readHeadline() (h model.Headline) {
-	ringctl := w.ringctl // the next step replaces it
-	w.blocking(func() {
-		if s, err := ringctl.Snapshot(w.ctx); err == nil {
-			h = model.HeadlineOf(s)
-		}
-	})
-	return h
-}
-
 // poll calls f until it returns true, as an operator repeats a command. It gives up after some time.
 func (w *world) poll(limit time.Duration, f func() bool) bool {
 	deadline := time.Now().Add(limit)

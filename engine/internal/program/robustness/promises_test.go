@@ -1,24 +1,19 @@
 package robustness
 
-import (
-	"time"
-
-	"github.com/ringctl/ringctl/client/model"
-)
+import "time"
 
 // A test that accepts every refusal proves little. These rules demand an answer wherever the manual promises one.
 const (
 	ruleAvailable = "a request succeeds while the faults are within the margin of the cluster"
 	ruleReady     = "a process becomes ready when the faults have ended"
-	ruleHeadline  = "the headline does not say that requests work while they keep failing"
 )
 
 const (
 	// recoveryTime is the time after the end of the faults within which all requests succeed again. It covers the
 	// timeout of heartbeats, and the interval at which the sides of a split try to join again.
 	recoveryTime = 3 * time.Minute
-	// headlineDelay is the time for which requests may fail before the headline says so.
-	headlineDelay = time.Minute
+	// resumeTime is the time that a process needs after a long hang to learn the heartbeats that it has missed.
+	resumeTime = 500 * time.Millisecond
 )
 
 // recoveryAfterLoss replaces recoveryTime if replicas or blocks are gone for good. Results are then marked until the
@@ -41,14 +36,6 @@ const (
 type promises struct {
 	suspended [2]bool      // by the kind of request: the faults exceed the margin
 	from      [2]time.Time // the end of the recovery
-	// failingSince has the start of the first failure in a series during which the headline said that all is well.
-	failingSince map[series]time.Time
-}
-
-// series identifies the requests of one kind to one process.
-type series struct {
-	process *process
-	what    string
 }
 
 // holds reports whether a request was certain to succeed.
@@ -79,7 +66,7 @@ func (w *world) reassess() {
 	if w.exceedsMargin(func(n *node) bool { return n.condition != running || time.Since(n.backAt) < recoveryTime }) {
 		p.excuse(recoveryTime, writes, queries)
 	}
-	clear(p.failingSince)
+	w.watch = &watch{doubts: map[series]time.Time{}}
 }
 
 func (w *world) isSplit() bool { return len(w.network.sides) > 0 }
@@ -141,37 +128,18 @@ func (w *world) stopAllowed() {
 // judgeOutcome checks a request that has succeeded, or has failed or was marked as partial. It reports whether the
 // request should be repeated soon, to see if the headline learns of the failure.
 func (w *world) judgeOutcome(n *node, p *process, kind int, what string, r request, failure error) (repeat bool) {
-	key := series{p, what}
-	if failure == nil {
-		delete(w.promises.failingSince, key)
-		return false
+	if failure != nil {
+		w.counts["refused requests"]++
+		w.watch.failures++
+		if n.process != p || n.condition != running { // the fault of this very process has interrupted the request
+			return false
+		}
+		if w.promises.holds(kind, r) {
+			w.violate(ruleAvailable, nil, "%s at %s failed: %v", what, n.name, failure)
+			return false
+		}
 	}
-	w.counts["refused requests"]++
-	if n.process != p || n.condition != running { // the fault of this very process has interrupted the request
-		return false
-	}
-	if w.promises.holds(kind, r) {
-		w.violate(ruleAvailable, w.explainRefusal(r), "%s at %s failed: %v", what, n.name, failure)
-		return false
-	}
-	headline := w.readHeadline()
-	if [...]model.Service{writes: headline.Writes, queries: headline.Queries}[kind] != model.Working {
-		delete(w.promises.failingSince, key)
-		return false
-	}
-	if w.promises.failingSince == nil {
-		w.promises.failingSince = map[series]time.Time{}
-	}
-	since, continues := w.promises.failingSince[key]
-	if !continues {
-		w.promises.failingSince[key] = r.to
-	}
-	if continues && r.from.Sub(since) >= headlineDelay {
-		w.violate(ruleHeadline, w.explainHeadline(n), "%s at %s has failed for %s, but the headline is %q: %v",
-			what, n.name, r.to.Sub(since).Round(time.Second), headline, failure)
-		return false
-	}
-	return true
+	return w.judgeHeadline(n, series{p, what}, kind, failure)
 }
 
 // requireReady checks that nodes become ready.

@@ -44,7 +44,7 @@ func (u *users) nextEntrance(nodes []*node) *node {
 }
 
 func (w *world) startUsers() {
-	const shortest, whileFailing = 700 * time.Millisecond, 10 * time.Second
+	const shortest = 700 * time.Millisecond
 	stepped, longest := make(chan struct{}, 1), 4*w.layout.waits().cut
 	w.users.stepped = stepped
 	w.goroutines.Go(func() {
@@ -60,10 +60,12 @@ func (w *world) startUsers() {
 					if stay == nil || !stay.isReady() {
 						stay = w.users.nextEntrance(w.entrances())
 					}
-					if stay != nil && w.useCluster(stay, w.layout.traffic) {
-						pause = whileFailing
-					} else {
+					w.prepareRepeat()
+					if stay != nil && !w.useCluster(stay, w.layout.traffic) {
 						stay = nil
+					}
+					if stay != nil || w.judgeAlarm() {
+						pause = headlineDelay
 					}
 				})
 			}

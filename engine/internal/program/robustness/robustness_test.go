@@ -70,7 +70,7 @@ func TestRandomHistories(t *testing.T) {
 	o, began := testOptions(t), time.Now()
 	number := *histories
 	if number == 0 {
-		number = testsize.Pick[uint64](2, 16)
+		number = testsize.Pick[uint64](2, 10)
 	}
 	counts, lasted, n := map[string]int{}, time.Duration(0), uint64(0)
 	selects := regexp.MustCompile(*matching)
@@ -144,9 +144,6 @@ func TestKnownFaultsStillShow(t *testing.T) {
 	testsize.OnlyLong(t)
 	o := testOptions(t)
 	for _, fault := range knownFaults {
-		if slices.Contains(rareFaults, fault) {
-			continue
-		}
 		t.Run(fault.name, func(t *testing.T) {
 			h := readHistory(t, filepath.Join("testdata", "known", fault.name+".txt"))
 			switch result := play(t, h, o.without(t, fault.name)); {

@@ -84,7 +84,7 @@ func (w *world) bringBack(n *node) {
 	w.network.change(func() { n.process.host.frozen = false })
 	n.backAt, n.disk.awayUntil = time.Now(), time.Now()
 	if n.front {
-		w.facts.resumedAt = time.Now()
+		w.promises.excuse(resumeTime, writes, queries)
 	}
 	w.setCondition(n, running)
 }

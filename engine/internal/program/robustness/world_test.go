@@ -44,6 +44,7 @@ type world struct {
 
 	model    spanModel
 	promises promises
+	watch    *watch
 	facts    facts
 	users    users
 	backups  backups
