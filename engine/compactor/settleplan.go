@@ -21,6 +21,11 @@ import (
 //  3. Thus, if a block has left out a span, every set of visible blocks has a block with a later arrival that has the
 //     span or has left it out in turn. The last block of that chain has the span.
 //
+// For example, A has the spans 1 and 2 and its arrival is 10:59, and B has the spans 2 and 3 and its arrival is 11:01.
+// Two workers settle A and B at the same time, and each finds span 2 in the other block. The first worker replaces A
+// with a block that has only span 1, because B has the later arrival. The second worker must keep span 2, because A has
+// the earlier arrival. Without that order, both workers would leave out span 2, and it would be lost.
+//
 // The records need no such care. Blocks are immutable, so what is said of two IDs stays true, and a new block without
 // records is compared by queries until it is settled too.
 

@@ -18,6 +18,11 @@ import (
 // of all fingerprints of a period, its balance, is zero if no pair differs. That is the usual case, and it ends the
 // survey. Otherwise the members send their fingerprints of the open periods by pair, which shows the differing pairs.
 //
+// For example, A, B and C share spans pairwise, with the fingerprints ab, ac and bc. A sends ab^ac, B sends ab^bc, and
+// C sends ac^bc. Each fingerprint occurs twice, so the balance is zero. Now suppose that C has missed a span that it
+// shares only with A. C then has ac' in place of ac, and the balance is ac^ac'. The sums by pair show that only A and C
+// differ, so only these two run an exchange.
+//
 // A replica that takes no part cannot make others seem equal: the fingerprints that concern it stay in the balance.
 // Nor does it matter that the members respond at different moments. Cells only grow, so a replica whose cell is equal
 // to another one's at any moment of the survey has all spans that the other cell had when the survey began.

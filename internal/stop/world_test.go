@@ -12,7 +12,8 @@ import (
 
 // The world keeps its own account of each copy of the data, which neither the procedure nor the judgement can see. Its
 // clock stands still at epoch: a minute passes by moving all stored times back, so that equal situations are equal
-// states.
+// states. The judgement is the real safety check, but always on a ring of ingesters in three zones, even when the world
+// stops a live-store.
 
 var epoch = time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
 
