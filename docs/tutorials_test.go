@@ -231,10 +231,16 @@ func TestTutorialOfTheDemo(t *testing.T) {
 	startShell(t).follow(stepsOf(t, documents(t), "tutorials/demo.md"))
 }
 
-// TestRecipeOfBackups is the page that also runs in the quick size.
+// TestRecipeOfBackups is the page that also runs in the quick size. The merges on the page find nothing missing, so the
+// test repeats them after a loss.
 func TestRecipeOfBackups(t *testing.T) {
 	t.Parallel()
-	startShell(t).follow(stepsOf(t, documents(t), "recipes/backup.md"))
+	all := stepsOf(t, documents(t), "recipes/backup.md")
+	for _, flags := range []string{"", " --tenant single-tenant"} {
+		all = append(all, succeeds("rm -r tempod-data/blocks/single-tenant"),
+			succeeds("tempod restore --from copy --merge"+flags, "backup 000001-…: 1 of 1 block restored (0.0 MB)"))
+	}
+	startShell(t).follow(all)
 }
 
 // TestTutorialOfTempod has no network to install the SDK. It uses the one of .ci/tools clients, or else ends there.

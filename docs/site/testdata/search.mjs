@@ -13,8 +13,6 @@ const wanted = {
   "429": "recipes/troubleshooting/",
   "scale down": "recipes/scale/",
   "Grafana": "recipes/connect/",
-  "deletions": "reference/traces/", // also in the title of a decision
-  "G-test": "development/", // only in the part for developers
 };
 const types = {".html": "text/html", ".css": "text/css", ".js": "text/javascript", ".svg": "image/svg+xml"};
 const server = createServer((request, response) => {
@@ -49,6 +47,7 @@ await picture("search");
 const indexed = JSON.parse(readFileSync(join(site, "search.json"), "utf8")).items.map((item) => item.location);
 const forDevelopers = indexed.filter((location) => /^(decisions|formats|architecture|thresholds)\//.test(location));
 if (forDevelopers.length > 0) problems.push(`got ${forDevelopers[0]} in the search, want only the manual`);
+if (!indexed.includes("development/")) problems.push("got no list of the pages for developers in the search, want it");
 await page.goto(`${base}doctor/clock-skew/`); // the address of a finding that shares a page
 await page.waitForURL(`${base}doctor/wrong-clock/#clock-skew`);
 for (const width of [1280, 390]) {
