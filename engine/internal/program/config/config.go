@@ -264,7 +264,7 @@ type WorkerConfig struct {
 		// retention ends. 0: off, and a full disk refuses spans.
 		MinFreePercent float64 `yaml:"min_free_disk_percent"`
 		// RemoveCopiesAfter is the time without new spans after which the blocks of a window are settled. 0: about 50
-		// minutes. Do not shorten it while query-frontends of 0.5.0 or earlier run, because they could count too few spans.
+		// minutes. The key compaction_settle has no effect on this time.
 		RemoveCopiesAfter time.Duration `yaml:"remove_copies_after"`
 	} `yaml:"compaction"`
 	// MaxBackupAge is the age of the last complete backup above which tempod warns, once a backup has run. 0: never.
