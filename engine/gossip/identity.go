@@ -49,8 +49,9 @@ type kin struct {
 
 	mu      sync.Mutex
 	marks   map[string]bool
-	shared  bool // one of the marks is of shared storage
-	settled bool // another node with a mark has been a member
+	named   []string // the first of them that were published, see [Cluster.NameInCalls]
+	shared  bool     // one of the marks is of shared storage
+	settled bool     // another node with a mark has been a member
 
 	reread chan time.Time // holds when Reread last began; empty while a call runs or waits
 }
@@ -62,6 +63,7 @@ func newKin(identity *Identity) *kin {
 	k := &kin{Identity: *identity, marks: map[string]bool{}, reread: make(chan time.Time, 1)}
 	k.reread <- time.Time{}
 	k.own = k.markOf(identity.IDs[0])
+	k.named = []string{k.own}
 	k.addIDs(identity.IDs)
 	return k
 }
@@ -96,6 +98,9 @@ func (k *kin) addMember(mark string) {
 	}
 	k.mu.Lock()
 	defer k.mu.Unlock()
+	if len(k.named) < maxNamedMarks && !slices.Contains(k.named, mark) {
+		k.named = append(k.named, mark)
+	}
 	k.marks[mark], k.settled = true, true
 	k.shared = k.shared || isShared(mark)
 }

@@ -67,6 +67,7 @@ type Client struct {
 	instance string  // own ID
 	queriers *Client // see CallQueriersWith
 	dialer   grpc.DialOption
+	cluster  Cluster // may be nil
 
 	mu       sync.Mutex
 	conns    map[string]*conn
@@ -142,7 +143,7 @@ func (c *Client) dial(addr string) (*conn, error) {
 		return have, nil
 	}
 	cc, err := grpc.NewClient("passthrough:///"+addr,
-		grpc.WithTransportCredentials(c.creds), c.dialer,
+		grpc.WithTransportCredentials(c.creds), c.dialer, grpc.WithUnaryInterceptor(c.nameCluster),
 		grpc.WithNoProxy(), // HTTPS_PROXY is the way out of the network, such as to the bucket
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(maxMessage), grpc.MaxCallSendMsgSize(maxMessage)),
 		grpc.WithInitialWindowSize(1<<20), grpc.WithInitialConnWindowSize(8<<20), grpc.WithWriteBufferSize(pushBuffer),

@@ -246,6 +246,9 @@ func (e *Engine) openRings() (err error) {
 	if l := e.cfg.Server.GRPCTLS; l != nil && l.ComponentNames != "" {
 		e.peers.CallQueriersWith(e.nodeTLS.DialingQueriers)
 	}
+	if e.rings.cluster != nil && onlyGossips(&e.cfg) {
+		e.peers.SetCluster(e.rings.cluster)
+	}
 	e.peers.DialWith(e.dialer())
 	e.peers.Bound(e.memory)
 	e.closers = append(e.closers, e.peers.Close)

@@ -99,6 +99,13 @@ func gossips(c *config.Config) bool {
 	return slices.ContainsFunc(config.RingTable, func(s config.RingSpec) bool { return slices.Contains(s.KVStore(c).Stores(), "memberlist") })
 }
 
+// onlyGossips reports whether all rings are in gossip alone. Each node in a ring has then been admitted by gossip.
+func onlyGossips(c *config.Config) bool {
+	return !slices.ContainsFunc(config.RingTable, func(s config.RingSpec) bool {
+		return !slices.Equal(s.KVStore(c).Stores(), []string{"memberlist"})
+	})
+}
+
 // store returns the KV store of a ring, opened on first use.
 func (r *rings) store(s *config.RingSpec) (kv.Store, error) {
 	if store := r.stores[s.Name]; store != nil {

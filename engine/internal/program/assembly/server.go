@@ -191,7 +191,8 @@ func newGRPCServer(
 	if certs.AcceptsPlain() {
 		creds = peer.OrPlain(creds, security.StartsTLS)
 	}
-	options := append(peer.ServerOptions(), grpc.Creds(creds), grpc.InTapHandle(tokens.Tap(accessOfMethod)))
+	options := append(peer.ServerOptions(), grpc.Creds(creds), grpc.InTapHandle(tokens.Tap(accessOfMethod)),
+		c.RefuseOtherClusters())
 	srv := grpcserve.New(shutdownGrace, append(options, more...)...)
 	peer.Register(srv, c)
 	if f != nil {

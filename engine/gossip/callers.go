@@ -1,0 +1,42 @@
+package gossip
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+)
+
+// Nodes also call each other outside gossip, at the addresses in the rings. Such an address can belong to a node of
+// another cluster by now, so these calls name the cluster, and the receiver applies the rules of gossip to the name.
+
+// maxNamedMarks bounds the marks in the name of a cluster. Where each node has a directory of its own, the receiver may
+// not have heard of a new node yet, but it knows the members that the new node has found.
+const maxNamedMarks = 4
+
+// NameInCalls returns the text by which [Cluster.AdmitCall] recognizes a node of this cluster.
+//
+// Not for use outside this module.
+func (c *Cluster) NameInCalls() string {
+	if c.kin == nil {
+		return " " + c.cfg.ClusterLabel
+	}
+	c.kin.mu.Lock()
+	defer c.kin.mu.Unlock()
+	return strings.Join(c.kin.named, ",") + " " + c.cfg.ClusterLabel
+}
+
+// AdmitCall returns an error if the result of a caller's [Cluster.NameInCalls] belongs to another cluster.
+//
+// Not for use outside this module.
+func (c *Cluster) AdmitCall(ctx context.Context, name string) error {
+	marks, label, _ := strings.Cut(name, " ")
+	if cfg := &c.cfg; !cfg.ClusterLabelVerificationDisabled && label != cfg.ClusterLabel &&
+		!slices.Contains(cfg.ClusterLabelsAccepted, label) {
+		return errors.New("it belongs to a cluster with another memberlist.cluster_label")
+	}
+	if c.kin != nil && marks != "" && !c.kin.knows(ctx, strings.SplitN(marks, ",", maxNamedMarks)...) {
+		return errOtherCluster
+	}
+	return nil
+}
