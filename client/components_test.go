@@ -37,7 +37,7 @@ func checkHeadline(t *testing.T, c *client.Client, want string) {
 	}
 }
 
-const allWorks = "OK  writes and queries work, but cannot lose any distributor, querier or query-frontend"
+const allWorks = "OK  writes and queries should work, but cannot lose any distributor, querier or query-frontend"
 
 func TestFrontendIsFoundByItsAddress(t *testing.T) {
 	t.Parallel()
@@ -52,17 +52,17 @@ func TestFrontendIsFoundByItsAddress(t *testing.T) {
 	cluster.pages.Store("query-frontend-0/metrics",
 		counting{new(atomic.Int64), queries + `{route="api_search",status_code="500"} N` + "\n"})
 	checkHeadline(t, dial(t, cluster.config()),
-		"CRITICAL  "+frontend+" reports errors (status_code 500); writes work, queries fail")
+		"CRITICAL  "+frontend+" reports errors (status_code 500); writes should work, queries fail")
 
 	cluster.servers["query-frontend-0"].Close()
-	checkHeadline(t, c, "CRITICAL  "+frontend+" is down; writes work, queries fail")
+	checkHeadline(t, c, "CRITICAL  "+frontend+" is down; writes should work, queries fail")
 }
 
 func TestUnseenFrontendIsNamed(t *testing.T) {
 	t.Parallel()
 	cluster := startWithFrontend(t, func(string) string { return "only-in-the-cluster.invalid:9095" })
 	checkHeadline(t, dial(t, cluster.config()),
-		"OK  writes work, queries should work, but cannot lose any distributor or querier; no query-frontend is visible")
+		"OK  writes and queries should work, but cannot lose any distributor or querier; no query-frontend is visible")
 }
 
 // slowHost lets the requests to a host hang until a number of them have timed out.
@@ -88,7 +88,7 @@ func TestOneTimeoutIsNoAlarm(t *testing.T) {
 	slow := slowHost{cluster.addr("query-frontend-0").String(), new(atomic.Int64)}
 	for timeouts, want := range map[int64]string{
 		1: allWorks,
-		2: "CRITICAL  query-frontend@" + slow.host + " is down; writes work, queries fail",
+		2: "CRITICAL  query-frontend@" + slow.host + " is down; writes should work, queries fail",
 	} {
 		slow.timeouts.Store(timeouts)
 		cfg := cluster.config()
@@ -135,7 +135,7 @@ func TestFrontendIsFoundByItsPod(t *testing.T) {
 	cluster := startWithFrontend(t, func(string) string { return "only-in-the-cluster.invalid:9095" })
 	for status, want := range map[string]string{
 		"Running":          allWorks,
-		"CrashLoopBackOff": "CRITICAL  front-7d9 is down; writes work, queries fail",
+		"CrashLoopBackOff": "CRITICAL  front-7d9 is down; writes should work, queries fail",
 	} {
 		cfg := cluster.config()
 		cfg.Platform = podsOf{cluster, status}

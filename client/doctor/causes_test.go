@@ -33,6 +33,10 @@ func causeScripts(t *testing.T) string {
 // process is a tempod of a scripted cluster. Its state is one that [viewOf] knows, or "".
 type process struct{ id, target, zone, machine, state, product string }
 
+func passing(requests ringapi.Requests) ringapi.Check {
+	return ringapi.Check{Requests: requests, State: ringapi.CheckPasses}
+}
+
 // viewOf returns what ringctl learns about some processes from the node of one of them.
 func viewOf(all []process, from int) *model.Snapshot {
 	o := model.Options{Label: "test", Mode: model.Observe, ReplicationFactor: 3, HeartbeatTimeout: time.Minute,
@@ -45,6 +49,12 @@ func viewOf(all []process, from int) *model.Snapshot {
 		entry := tokens.Instances[fmt.Sprint("any-", n)]
 		entry.ID, entry.Zone, entry.Addr = p.id, p.zone, fmt.Sprintf("10.0.0.%d:9095", n)
 		report := &ringapi.Node{WritePaths: []string{"replicated"}}
+		if p.target == "distributor" || p.target == "all" {
+			report.Checks = append(report.Checks, passing(ringapi.RequestsWrites))
+		}
+		if p.target == "query-frontend" || p.target == "all" {
+			report.Checks = append(report.Checks, passing(ringapi.RequestsQueries))
+		}
 		described := &model.Process{Name: p.id, Node: node.Addr, Product: "tempod", Roles: []string{p.target},
 			Instances: []string{p.id}, Report: report}
 		if p.product != "" {
@@ -70,6 +80,8 @@ func viewOf(all []process, from int) *model.Snapshot {
 			}
 		case "full":
 			report.CannotStore = map[string]string{"ingester": "no space left on device"}
+		case "unchecked": // an earlier version
+			report.Checks = nil
 		case "leaving":
 			entry.State = ring.Leaving
 		case "queries-fail":

@@ -109,9 +109,9 @@ func (h *Headline) addEnds(s *Snapshot) {
 	}
 }
 
-// Caveats returns sentences about what the headline does not cover when it says that writes work.
+// Caveats returns sentences about what the headline does not cover when it says that writes work, or should work.
 func (h Headline) Caveats() []string {
-	if len(h.UnknownWork) == 0 || h.Writes != Working {
+	if len(h.UnknownWork) == 0 || (h.Writes != Working && h.sound&product.Writes == 0) {
 		return nil
 	}
 	var names []string

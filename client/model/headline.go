@@ -12,9 +12,10 @@ type Service string
 
 // The states of requests, the best first.
 const (
-	// Working means that all parts that the requests pass serve them.
+	// Working means that all parts that the requests pass serve them, and that the check of a process confirms it.
 	Working Service = "work"
-	// Unconfirmed means that nothing speaks against that, but that a part could not be asked.
+	// Unconfirmed means that nothing speaks against that, but that no process has such a check, or that a part could
+	// not be asked.
 	Unconfirmed Service = "unconfirmed"
 	// Unserved means that the cluster is set up without a process that takes them.
 	Unserved Service = "unserved"
@@ -61,6 +62,8 @@ type Headline struct {
 	exhausted, lacking []string
 	parts              int
 	blocked            bool // see [Probes.LimitedTenants]
+	// sound are the requests of which all parts were seen to serve, whether or not a check confirms it.
+	sound product.Requests
 }
 
 // HeadlineOf returns the headline of a cluster from one or more of its views. It is the only function that decides
@@ -81,7 +84,6 @@ func HeadlineOf(views ...*Snapshot) Headline {
 		h.addComponent(&s.Components[i])
 	}
 	h.addCluster(s)
-	h.addChecks(s)
 	h.addTraffic(s)
 	h.addLimits(s)
 	h.addEnds(s)
@@ -93,6 +95,7 @@ func HeadlineOf(views ...*Snapshot) Headline {
 	} else if len(h.Causes) == 0 || s.MissingRings() != "" {
 		h.Causes, h.Problem = nil, s.Problem
 	}
+	h.requireChecks(s)
 	h.Text = h.sentence()
 	return h
 }
@@ -247,22 +250,28 @@ func (h *Headline) addCluster(s *Snapshot) {
 	}
 }
 
-// addChecks withholds "work" while no process knows the result of its check. Failed checks are a part of the traffic.
-func (h *Headline) addChecks(s *Snapshot) {
+// requireChecks withholds "work" unless a process knows the result of its check. Only tempod has checks. Requests that
+// were seen to succeed do not replace them, because the text would then change with each pause of the traffic. Failed
+// checks are a part of the traffic.
+func (h *Headline) requireChecks(s *Snapshot) {
+	if h.Writes == Working {
+		h.sound |= product.Writes
+	}
+	if h.Queries == Working {
+		h.sound |= product.Queries
+	}
 	kinds := map[ringapi.Requests]product.Requests{
 		ringapi.RequestsWrites: product.Writes, ringapi.RequestsQueries: product.Queries,
 	}
-	var unknown, known product.Requests
+	unchecked := product.Writes | product.Queries
 	for _, p := range s.Probes().Processes {
 		for i := 0; p.Report != nil && i < len(p.Report.Checks); i++ {
-			if c := p.Report.Checks[i]; c.State == ringapi.CheckUnknown {
-				unknown |= kinds[c.Requests]
-			} else {
-				known |= kinds[c.Requests]
+			if c := p.Report.Checks[i]; c.State != ringapi.CheckUnknown {
+				unchecked &^= kinds[c.Requests]
 			}
 		}
 	}
-	h.set(unknown&^known, Unconfirmed)
+	h.set(unchecked, Unconfirmed)
 }
 
 // addTraffic adds the failures of real requests, which outrank all that rings and components claim. Where these claim

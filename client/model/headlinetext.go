@@ -108,7 +108,7 @@ func (h *Headline) margin() string {
 		return ", but cannot lose " + none + " process"
 	case len(h.NoMargin) > 0:
 		return ", but cannot lose any " + enumerate(h.NoMargin, "or")
-	case h.Writes == Working && h.Queries == Working:
+	case h.sound == product.Writes|product.Queries:
 		return ", and can lose " + one + " process"
 	}
 	return ""

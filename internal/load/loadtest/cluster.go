@@ -82,6 +82,8 @@ func (c *Cluster) Snapshot() *model.Snapshot {
 			Instances: []string{id}, Report: &ringapi.Node{Ingesters: view}}
 		if slices.Contains(distributors, id) {
 			p.Roles, p.Admission = []string{"all"}, &admission
+			p.Report.Checks = []ringapi.Check{{Requests: ringapi.RequestsWrites, State: ringapi.CheckPasses},
+				{Requests: ringapi.RequestsQueries, State: ringapi.CheckPasses}}
 		}
 		probes.Processes = append(probes.Processes, p)
 	}
