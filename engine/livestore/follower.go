@@ -46,6 +46,9 @@ type FollowerConfig struct {
 	Visible time.Duration
 	// Uses reports whether a tenant's spans go to the log.
 	Uses func(tenantID string) bool
+	// IsUnused reports whether the partition is known to have no recent spans, by evidence from after the call began.
+	// A follower that cannot read such a partition lacks nothing. Nil: that is never known.
+	IsUnused func(ctx context.Context) bool
 	// Group is the consumer group under which Kafka lists the position, see [Group].
 	Group string
 	Lag   *spanlog.Lag
@@ -140,6 +143,7 @@ func (f *Follower) follow(ctx context.Context) error {
 			_ = clock.Sleep(ctx, time.Second)
 			continue
 		}
+		f.failure.Store(nil)
 		if err := f.add(ctx, e); err != nil {
 			return nil // only when ctx ends
 		}
@@ -272,6 +276,9 @@ func (f *Follower) Confirm(ctx context.Context, tenantID string) error {
 	}
 	wait, cancel := context.WithTimeout(ctx, confirmWait)
 	defer cancel()
+	if f.cfg.IsUnused != nil && f.Readable() != nil && f.cfg.IsUnused(wait) {
+		return nil
+	}
 	end, err := f.spans.End(wait, f.cfg.Partition)
 	if err != nil {
 		return fmt.Errorf("the end of partition %d is unknown: %w", f.cfg.Partition, err)
@@ -293,9 +300,12 @@ func (f *Follower) Holds(ctx context.Context, tenantID string, ids []trace.ID) (
 	return f.store.Holds(ctx, tenantID, ids)
 }
 
-// Ready returns an error until the follower has read what the log contained when it started.
+// Ready returns an error until the follower has read what the log contained when it started. A follower catches up with
+// an empty partition without reading, so it is also not ready while Kafka denies it its first record.
 func (f *Follower) Ready() error {
-	if !f.caughtUp.Load() {
+	last := f.failure.Load()
+	isDenied := last != nil && spanlog.IsDenied(last.err) && f.newest.Load() == 0
+	if !f.caughtUp.Load() || isDenied {
 		return cmp.Or(f.Readable(), f.store.Ready())
 	}
 	return f.store.Ready()
@@ -307,8 +317,9 @@ type readFailure struct {
 	at  time.Time
 }
 
-// failureLasts is the time for which an error counts. An idle partition shows no success, but a lasting error repeats.
-const failureLasts = 5 * time.Second
+// failureLasts is the time for which an error counts. An idle partition shows no success, but a lasting error repeats:
+// the Kafka client pauses for up to five seconds between its attempts.
+const failureLasts = 12 * time.Second
 
 // Readable returns an error until the follower has caught up with the log, and while it fails to read it.
 func (f *Follower) Readable() error {

@@ -64,6 +64,8 @@ type Node struct {
 	Checks []Check `json:"checks,omitempty"`
 	// Unreached are those of [NodeRequest].Ping that have not responded to it.
 	Unreached []string `json:"unreached,omitempty"`
+	// NothingToRead is true if it has just seen that Kafka has no recent spans in [NodeRequest].KafkaPartition.
+	NothingToRead bool `json:"nothingToRead,omitempty"`
 }
 
 // Traffic describes the latest requests of a distributor. A request that is refused for a limit has not failed.
@@ -102,6 +104,8 @@ type NodeRequest struct {
 	Ping *PingQuery `json:"ping,omitempty"`
 	// Blocks requests [Node].UnknownBlocks.
 	Blocks *BlockQuery `json:"blocks,omitempty"`
+	// KafkaPartition requests [Node].NothingToRead.
+	KafkaPartition *int32 `json:"kafkaPartition,omitempty"`
 }
 
 // PingQuery asks a node to try the nodes that do not respond to the caller.

@@ -37,7 +37,7 @@ type LogConsumer struct {
 	// Offset is the committed offset, Lag the number of records behind it.
 	Offset int64 `json:"offset"`
 	Lag    int64 `json:"lag"`
-	// LagUnknown is true if no consumer reports the lag.
+	// LagUnknown is true if no consumer reports the lag, or Kafka does not permit reading it.
 	LagUnknown bool `json:"lagUnknown,omitempty"`
 	// Behind is the minimum age of the oldest record that was not read, in seconds; 0 below ten seconds.
 	// For a block-builder of tempod, the wait for the end of a long section does not count.

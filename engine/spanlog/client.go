@@ -68,6 +68,11 @@ const replicas = 3
 // ErrNoTopic reports that the topic does not exist and was not created.
 var ErrNoTopic = errors.New("the topic is missing")
 
+// IsDenied reports whether an error is about a missing permission on the topic or on a consumer group.
+func IsDenied(err error) bool {
+	return errors.Is(err, kerr.TopicAuthorizationFailed) || errors.Is(err, kerr.GroupAuthorizationFailed)
+}
+
 // Prepare is [Client.PrepareTopic] for readers. It also waits until the progress of the block-builders can be read,
 // which takes a permission on their group.
 func (c *Client) Prepare(ctx context.Context) error {

@@ -38,7 +38,7 @@ func (c *Client) Describe(ctx context.Context, consumers func(partition int32) [
 		return nil, fmt.Errorf("kafka: %w", err)
 	}
 	readers, err := c.readers(ctx, group)
-	if err != nil {
+	if err != nil && !IsDenied(err) {
 		return nil, err
 	}
 	out := &ringapi.SpanLog{Topic: c.cfg.Topic, Now: now.UTC(), Partitions: []ringapi.LogPartition{}}
@@ -58,7 +58,12 @@ func (c *Client) Describe(ctx context.Context, consumers func(partition int32) [
 		for i := range p.Consumers {
 			consumer := &p.Consumers[i]
 			if groups[consumer.Group] == nil {
-				if groups[consumer.Group], err = c.progress(ctx, consumer.Group); err != nil {
+				groups[consumer.Group], err = c.progress(ctx, consumer.Group)
+				if IsDenied(err) && consumer.Group != BuilderGroup { // the permission for these groups is optional
+					consumer.LagUnknown = true
+					continue
+				}
+				if err != nil {
 					return nil, err
 				}
 			}

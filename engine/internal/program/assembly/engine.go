@@ -84,6 +84,7 @@ type Engine struct {
 	receive     func(ctx context.Context) error // runs the receiver
 	firstView   chan struct{}                   // see readFirstView; nil without a distributor or querier
 	witnesses   witnesses
+	pending     *newPartitions // nil without a live-store that reads Kafka
 	limits      *overrides
 	folders     machine.TenantFolders
 	generator   *generator.Generator // nil if this process runs none

@@ -44,6 +44,9 @@ func (e *Engine) serveNode() {
 		if req.Blocks != nil {
 			n.UnknownBlocks = e.unknownBlocks(req.Blocks)
 		}
+		if req.KafkaPartition != nil && e.pending != nil {
+			n.NothingToRead = e.pending.answer(*req.KafkaPartition)
+		}
 		if req.Ping != nil {
 			ctx, cancel := context.WithTimeout(context.Background(), witnessTimeout)
 			defer cancel()

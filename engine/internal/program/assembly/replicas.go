@@ -93,7 +93,7 @@ func (e *Engine) openLiveStore() error {
 	if err != nil {
 		return err
 	}
-	if follower, err = e.openFollower(owned.ID()); err != nil {
+	if follower, err = e.openFollower(owned, instance.Ring); err != nil {
 		return err
 	}
 	owners := livestore.NewOwners(owned.ID(), owned.Ring, instance.Ring)

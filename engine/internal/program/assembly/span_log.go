@@ -15,6 +15,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/program/config"
 	"github.com/ringctl/ringctl/engine/internal/support/awsauth"
 	"github.com/ringctl/ringctl/engine/livestore"
+	"github.com/ringctl/ringctl/engine/membership"
 	"github.com/ringctl/ringctl/engine/partition"
 	"github.com/ringctl/ringctl/engine/recent"
 	"github.com/ringctl/ringctl/engine/replica"
@@ -72,14 +73,15 @@ func (e *Engine) readable(follower replica.Follower) error {
 }
 
 // openFollower lets a live-store read its partition of the span log. It returns nil without one.
-func (e *Engine) openFollower(partition int32) (replica.Follower, error) {
+func (e *Engine) openFollower(owned *membership.Partition, liveStores func() *ring.Ring) (replica.Follower, error) {
 	if e.spans == nil {
 		return nil, nil
 	}
-	c := e.cfg.LiveStore.Recent
+	c, partition := e.cfg.LiveStore.Recent, owned.ID()
+	e.pending = &newPartitions{e: e, owned: owned, liveStores: liveStores}
 	f, err := livestore.NewFollower(livestore.FollowerConfig{Partition: partition, Visible: e.visibleAfter(),
 		Uses:  func(tenantID string) bool { return e.writePath(tenantID) == config.PathKafka },
-		Group: livestore.Group(e.cfg.Instance.ID), Lag: spanlog.NewLag(e.reg),
+		Group: livestore.Group(e.cfg.Instance.ID), Lag: spanlog.NewLag(e.reg), IsUnused: e.pending.ownIsUnused,
 		Store: e.accounted(recent.Config{
 			Dir: filepath.Join(e.cfg.Storage.Trace.WAL.Path, "span-log"), TenantBytes: c.MaxTenantBytes, NodeBytes: c.MaxNodeBytes, KeepLocal: c.KeepBlocks,
 		})}, e.spans, e.log.With("component", "span log"), e.componentMetrics("span-log"))
