@@ -22,6 +22,7 @@ import (
 	"github.com/ringctl/ringctl/cmd/ringctl/command"
 	"github.com/ringctl/ringctl/engine/partition"
 	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/engine/ringapi"
 	"github.com/ringctl/ringctl/internal/testbin"
 )
 
@@ -108,6 +109,7 @@ func (s *state) at(age string) (time.Time, error) {
 //	unset KEY ID [on=NODE,..]                          remove an instance
 //	load                                               load the prepared rings into the members
 //	crash|cut|heal|deafen NODE, sync                   fail and repair members
+//	clock NODE DURATION                                let the clock of a member be ahead, and the others be right
 //	exits CODE ringctl...                              run a command that exits with CODE
 //	paste RULE [FLAG...]                               run the doctor's fix for a rule, then with FLAGs in place of --dry-run
 //	valid                                              check the last output against its schema in docs/schemas
@@ -124,7 +126,7 @@ func commands() map[string]func(*testscript.TestScript, bool, []string) {
 		"heal":   onNode(func(c *clienttest.Cluster, n string) error { c.Heal(n); return nil }),
 		"deafen": onNode(func(c *clienttest.Cluster, n string) error { c.DropIncoming(n); return nil }),
 		"sync":   cmdSync, "exits": cmdExits, "normalize": cmdNormalize, "valid": cmdValid,
-		"paste": cmdPaste, "setall": cmdSetAll,
+		"paste": cmdPaste, "setall": cmdSetAll, "clock": cmdClock,
 		"block": cmdBlock, "console": cmdConsole, "advance": cmdAdvance, "compare-blocks": cmdCompareBlocks,
 	}
 }
@@ -141,6 +143,18 @@ func cmdPaste(ts *testscript.TestScript, _ bool, args []string) {
 			ts.Fatalf("the fix %q of %s: got %v, want exit code 0", command, args[0], err)
 		}
 	}
+}
+
+func cmdClock(ts *testscript.TestScript, _ bool, args []string) {
+	ahead, err := time.ParseDuration(args[1])
+	ts.Check(err)
+	wrong := args[0]
+	stateOf(ts).cluster.Describe(func(name string, n *ringapi.Node) {
+		n.Now = time.Now()
+		if name == wrong {
+			n.Now = n.Now.Add(ahead)
+		}
+	})
 }
 
 func stateOf(ts *testscript.TestScript) *state { return ts.Value(stateKey{}).(*state) }
