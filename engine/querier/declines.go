@@ -1,6 +1,7 @@
 package querier
 
 import (
+	"errors"
 	"maps"
 	"sync"
 	"time"
@@ -12,6 +13,10 @@ import (
 // A replica that has just become an owner of some tokens lacks their earlier spans. If the request allows that, the
 // replica declines these tokens instead of copying their spans first, and the querier gives them to their other owners.
 // Only if no other owner can answer does the querier insist.
+
+// errDeclinedElsewhere cancels the calls of a first round in which a replica has declined. The next round calls all
+// replicas again, so waiting for the others would only add their time. Later rounds do wait, to learn all declines.
+var errDeclinedElsewhere = errors.New("another replica has declined its tokens")
 
 // decline is the reason for excluding a replica from some tokens.
 type decline struct {

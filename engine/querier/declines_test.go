@@ -2,6 +2,7 @@ package querier
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -16,6 +17,7 @@ import (
 	"github.com/ringctl/ringctl/engine/query"
 	"github.com/ringctl/ringctl/engine/query/dedup"
 	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/clock"
 )
 
 // newOwners are replicas that lack the spans of some tokens.
@@ -42,6 +44,20 @@ func (n *newOwners) Query(_ context.Context, addr string, _ peer.Role, q *query.
 	return response, nil
 }
 
+// ringsOf returns the rings of a querier in the zone "near".
+func ringsOf(ingesters *ring.Ring) *Rings {
+	none := ring.New(ring.NewDesc(), ring.Config{})
+	return &Rings{
+		Place: func(string) Placement {
+			return Placement{
+				Ingesters: ingesters, Shard: ingesters, LiveStores: none, Partitions: partition.New(&partition.Desc{}),
+			}
+		},
+		Sources: func(peer.Role, *query.Request) ([]columnar.Source, bool) { return nil, false },
+		Zone:    "near", Now: time.Now,
+	}
+}
+
 // Replica a is in the querier's zone. Each case lists the calls of two counts in a row, and of one much later.
 func TestDeclinedTokensGoToTheirOtherOwners(t *testing.T) {
 	all := []dedup.TokenRange{{Last: ^uint32(0)}}
@@ -55,16 +71,7 @@ func TestDeclinedTokensGoToTheirOtherOwners(t *testing.T) {
 			d := ring.NewDesc()
 			d.Instances["a"] = ring.Instance{ID: "a", Addr: "a", Zone: "near", Tokens: []uint32{100, 300}}
 			d.Instances["b"] = ring.Instance{ID: "b", Addr: "b", Zone: "far", Tokens: []uint32{200}}
-			ingesters, none := ring.New(d, ring.Config{ReplicationFactor: 2}), ring.New(ring.NewDesc(), ring.Config{})
-			rings := &Rings{
-				Place: func(string) Placement {
-					return Placement{
-						Ingesters: ingesters, Shard: ingesters, LiveStores: none, Partitions: partition.New(&partition.Desc{}),
-					}
-				},
-				Sources: func(peer.Role, *query.Request) ([]columnar.Source, bool) { return nil, false },
-				Zone:    "near", Now: time.Now,
-			}
+			rings := ringsOf(ring.New(d, ring.Config{ReplicationFactor: 2}))
 			replicas := &newOwners{lacks: lacks}
 			q := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: time.Minute}, rings, &cluster{}, replicas)
 			var got []string
@@ -82,4 +89,37 @@ func TestDeclinedTokensGoToTheirOtherOwners(t *testing.T) {
 			}
 		})
 	}
+}
+
+// slowOwners is newOwners whose replicas take a second for each result.
+type slowOwners struct{ newOwners }
+
+func (s *slowOwners) Query(
+	ctx context.Context, addr string, role peer.Role, q *query.Request,
+) (*query.Response, error) {
+	response, err := s.newOwners.Query(ctx, addr, role, q)
+	if len(response.Declined) == 0 {
+		err = clock.Sleep(ctx, time.Second)
+	}
+	return response, err
+}
+
+func TestADeclineDoesNotWaitForTheOtherReplicas(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		d := ring.NewDesc()
+		for n, id := range []string{"near-0", "near-1", "far-0"} {
+			zone, _, _ := strings.Cut(id, "-")
+			d.Instances[id] = ring.Instance{ID: id, Addr: id, Zone: zone, Tokens: []uint32{100 * uint32(n+1)}}
+		}
+		rings := ringsOf(ring.New(d, ring.Config{ReplicationFactor: 2, ZoneAwareness: true}))
+		replicas := &slowOwners{newOwners{lacks: map[string][]dedup.TokenRange{"near-0": {{Last: ^uint32(0)}}}}}
+		q := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: time.Minute}, rings, &cluster{}, replicas)
+		began := time.Now()
+		response, err := q.RunJob(t.Context(), &query.Job{Request: countRequest(), Recent: true})
+		slices.Sort(replicas.calls)
+		got, want := fmt.Sprint(replicas.calls, " ", time.Since(began)), "[far-0 near-0? near-1 near-1] 1s"
+		if err != nil || len(response.Missing) > 0 || got != want {
+			t.Errorf("got %s, %+v and %v; want %s and a complete result", got, response, err, want)
+		}
+	})
 }

@@ -65,6 +65,10 @@ func (q *Querier) queryReplicas(ctx context.Context, plan Plan, g *merger) {
 		}
 		switch {
 		case goesOn && r.otherView && mayAbandon: // the round has no results
+		case goesOn && r.endedByDecline:
+			excluded.add(r.excluded)
+			plan = q.plan(g.q, excluded)
+			continue
 		case goesOn && r.sparedSlow && (len(gaps) > 0 || !covered): // the responses show that they are needed
 			slow = nil
 			continue
@@ -139,6 +143,8 @@ type round struct {
 	slow         Excluded            // need not be waited for; nil if the round waits for all, also for suspects
 	suspects     map[ReplicaKey]bool // seem to hang, see [peer.OnSuspicion]
 	sparedSlow   bool                // a call to one of them was cancelled
+	// endedByDecline says that the other calls were cancelled, so the round has no results.
+	endedByDecline bool
 }
 
 func (q *Querier) round(
@@ -149,6 +155,9 @@ func (q *Querier) round(
 	r.mayAbandon = mayAbandon
 	ctx = peer.WithTicket(ctx, rand.Uint64())
 	responses := r.queryAll(ctx, plan.Replicas, func(int) bool { return true })
+	if r.endedByDecline {
+		return r
+	}
 	r.joinSplitTraces(ctx, r.splitByPath(ctx, plan.Replicas, responses), responses)
 	for i, response := range responses {
 		if response != nil {
@@ -197,6 +206,9 @@ func (r *round) queryAll(ctx context.Context, replicas []Replica, selected func(
 			if isRefusal(err) {
 				cancel(err) // the results of the others would be dropped
 			}
+			if err != nil && errors.Is(cause, errDeclinedElsewhere) {
+				return
+			}
 			if err != nil {
 				r.exclude(to, Exclusion{Err: cmp.Or(context.Cause(ctx), err), Failed: true})
 				return
@@ -207,6 +219,9 @@ func (r *round) queryAll(ctx context.Context, replicas []Replica, selected func(
 					x.declined = newDecline(to.View, response.Declined)
 				}
 				r.exclude(to, x)
+				if x.declined != nil && r.q.CountOnce() && len(r.earlier) == 0 {
+					cancel(errDeclinedElsewhere)
+				}
 			}
 			if unconfirmed && why.Code == gap.OtherView && r.mayAbandon {
 				cancel(why)
@@ -217,6 +232,7 @@ func (r *round) queryAll(ctx context.Context, replicas []Replica, selected func(
 		}(call)
 	}
 	r.await(ctx, c)
+	r.endedByDecline = r.endedByDecline || errors.Is(context.Cause(ctx), errDeclinedElsewhere)
 	r.querier.laggards.note(slices.DeleteFunc(timings, func(t timing) bool { return t == timing{} }), time.Now())
 	return responses
 }

@@ -187,7 +187,7 @@ func (r *Reconciler) begin(f *confirmation) (now time.Time, _ error) {
 		case f.mayDecline && to.backfilling.isLong(now):
 			o := c.owed(to.link, f.tenant)
 			lacks = merge(lacks, merge(o.old, o.recent))
-		case waits && to.link.debt.from != nil:
+		case (waits || f.mayDecline) && to.link.debt.from != nil:
 			lacks = merge(lacks, c.owed(to.link, f.tenant).old)
 		}
 	}
