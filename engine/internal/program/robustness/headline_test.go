@@ -39,11 +39,15 @@ func serviceOf(h model.Headline, kind int) model.Service {
 	return [...]model.Service{writes: h.Writes, queries: h.Queries}[kind]
 }
 
-// readHeadline returns the headline of ringctl status, or an empty one if no node responds.
+// readHeadline returns the headline of ringctl status, or an empty one if no node responds. During a split it reads all
+// views, as the doctor and the dashboard do, because the other side is down in the view of a single node.
 func (w *world) readHeadline() (h model.Headline) {
-	ringctl := w.ringctl // the next step replaces it
+	ringctl, isSplit := w.ringctl, w.isSplit() // the next step changes them
 	w.blocking(func() {
-		if s, err := ringctl.Snapshot(w.ctx); err == nil {
+		if isSplit {
+			views, _ := ringctl.Views(w.ctx) // the error names the nodes that are down
+			h = model.HeadlineOf(views...)
+		} else if s, err := ringctl.Snapshot(w.ctx); err == nil {
 			h = model.HeadlineOf(s)
 		}
 	})
