@@ -58,6 +58,8 @@ type Cluster struct {
 	closeOnce sync.Once
 	lifecycle slowlock.Mutex // serializes Leave, Close and the start of background goroutines
 
+	membersChanged chan struct{}
+
 	unregister func() // unregisters the metrics
 	wg         sync.WaitGroup
 }
@@ -89,12 +91,16 @@ func open(cfg Config, codecs []Codec, logger *slog.Logger, reg prometheus.Regist
 		queue: newQueue(heartbeatRounds * cfg.GossipInterval), roster: newRoster(nil), watch: newWatchers(cfg.NotifyInterval > 0), store: NewStore(append(codecs[:len(codecs):len(codecs)], BeaconCodec{}), opt),
 		inbox: make(chan []byte, cfg.ProcessedMessagesQueueSize), joined: make(chan struct{}), closed: make(chan struct{}),
 	}
-	c.kin = newKin(cfg.Identity)
+	c.kin, c.membersChanged = newKin(cfg.Identity), make(chan struct{}, 1)
 	c.roster.notify = func(n Node) {
 		c.queue.mayShorten.Store(c.roster.allRead(shortVersion))
 		c.queue.patient.Store(c.mayBePatient())
 		if n.Name != name {
 			c.kin.addMember(n.Meta.Storage)
+		}
+		select {
+		case c.membersChanged <- struct{}{}:
+		default:
 		}
 	}
 	if cfg.MessageHistoryBufferBytes > 0 {

@@ -84,6 +84,8 @@ type Config struct {
 	HTTPPort uint16 `yaml:"-"`
 	// Identity keeps nodes of other clusters out. Nil: only the label does. It needs an Instance.
 	Identity *Identity `yaml:"-"`
+	// Memory lets a node that restarts find the cluster without its seeds. Nil: it needs them. It needs an Identity.
+	Memory Memory `yaml:"-"`
 	// Network replaces the TCP connections of the operating system. Nil: it does not.
 	Network Network `yaml:"-"`
 }

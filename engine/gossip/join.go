@@ -94,6 +94,9 @@ func (c *Cluster) startBackground(ctx context.Context, cancel context.CancelCaus
 	})
 	c.wg.Go(func() { c.every(ctx, max(c.cfg.ObsoleteEntriesTimeout/2, time.Second), c.expire) })
 	c.wg.Go(func() { c.sendAllLarge(ctx) })
+	if c.cfg.Memory != nil {
+		c.wg.Go(func() { c.rememberMembers(ctx) })
+	}
 	if c.cfg.PullPushInterval > 0 {
 		c.wg.Go(func() { c.catchUpAfterSilences(ctx) })
 	}
@@ -268,6 +271,9 @@ func (c *Cluster) fastJoin(ctx context.Context) error {
 		few := max(scaled(c.cfg.RetransmitFactor, len(seeds)), want)
 		if joined, last = c.join(ctx, seeds, few); none != nil {
 			last = none
+		}
+		if joined == 0 && want == 1 && c.joinRemembered(ctx) {
+			return nil
 		}
 		if errors.Is(last, errOnlySelf) && want == 1 { // the first node of a cluster
 			c.log.Info("gossip: started as the first node: join_members contain no other address", "addr", c.Addr())

@@ -2,7 +2,6 @@ package gossip
 
 import (
 	"context"
-	"math/rand/v2"
 	"sync"
 	"time"
 )
@@ -48,14 +47,7 @@ func (c *Cluster) catchUpAfterSilences(ctx context.Context) {
 		case <-c.closed:
 			return
 		}
-		var addrs []string
-		for _, n := range c.Members() {
-			if n.Name != c.name {
-				addrs = append(addrs, n.Addr)
-			}
-		}
-		rand.Shuffle(len(addrs), func(i, j int) { addrs[i], addrs[j] = addrs[j], addrs[i] })
-		if n, err := c.join(ctx, addrs, 1); n == 0 { // the periodic exchange follows anyway
+		if n, err := c.join(ctx, c.otherMembers(), 1); n == 0 { // the periodic exchange follows anyway
 			c.log.Debug("gossip: no exchange after a silence", "err", err)
 		}
 	}
