@@ -2583,6 +2583,8 @@ components:
           type: string
         notUploadedBytes:
           type: integer
+        nothingToRead:
+          type: boolean
         now:
           type: string
         otlpHttpPort:

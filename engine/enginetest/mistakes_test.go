@@ -2,6 +2,7 @@ package enginetest
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"net"
@@ -38,7 +39,7 @@ func (o *operator) awaitFinding(rule string, texts ...string) (found doctor.Find
 				return nil
 			}
 		}
-		return fmt.Errorf("got %+v and the error %v, want a finding with %q", all, err, texts) //nolint:errorlint // may be nil
+		return errors.Join(err, fmt.Errorf("got %+v, want a finding with %q", all, texts))
 	})
 	return found
 }
@@ -117,8 +118,8 @@ func TestTheFixForALiveStoreThatCannotReadItsPartition(t *testing.T) {
 	t.Cleanup(fake.Close)
 	address := fake.ListenAddrs()[0]
 	c := newCluster(t)
-	c.edit("distributor:\n", fmt.Sprintf("ingest: {kafka: {address: %q, topic: spans, auto_create_topic_enabled: false}}\n"+
-		"distributor:\n  write_path: kafka\n", address))
+	ingest := fmt.Sprintf("ingest: {kafka: {address: %q, topic: spans, auto_create_topic_enabled: false}}\n", address)
+	c.edit("distributor:\n", ingest+"distributor:\n  write_path: kafka\n")
 	front := c.add("distributor,querier,query-frontend,live-store", "front-0", "a")
 	o, tr := newOperator(t, front), newTraffic(t, func() string { return front.addr("otlp-http") }, "log", "mistakes")
 

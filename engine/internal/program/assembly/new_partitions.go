@@ -12,7 +12,7 @@ import (
 	"github.com/ringctl/ringctl/engine/ringapi"
 )
 
-// newPartitions keeps a live-store that cannot read its PENDING partition from failing the queries of the whole cluster.
+// newPartitions keeps a live-store that cannot read its PENDING partition from failing every query of the cluster.
 //
 // Queries need PENDING partitions too, because every partition starts as PENDING again when the ring was lost, whatever
 // Kafka has in it. So the state alone proves nothing, and the live-store needs Kafka's word that there is nothing to
