@@ -47,11 +47,11 @@ type kin struct {
 	Identity
 	own string
 
-	mu      sync.Mutex
-	marks   map[string]bool
-	named   []string // the first of them that were published, see [Cluster.NameInCalls]
-	shared  bool     // one of the marks is of shared storage
-	settled bool     // another node with a mark has been a member
+	mu       sync.Mutex
+	marks    map[string]bool
+	named    []string // the first of them that were published, see [Cluster.NameInCalls]
+	shared   bool     // one of the marks is of shared storage
+	metOther bool     // another node with a mark has been a member
 
 	reread chan time.Time // holds when Reread last began; empty while a call runs or waits
 }
@@ -101,7 +101,7 @@ func (k *kin) addMember(mark string) {
 	if len(k.named) < maxNamedMarks && !slices.Contains(k.named, mark) {
 		k.named = append(k.named, mark)
 	}
-	k.marks[mark], k.settled = true, true
+	k.marks[mark], k.metOther = true, true
 	k.shared = k.shared || isShared(mark)
 }
 
@@ -243,7 +243,7 @@ func (c *Cluster) kinFirst(ctx context.Context, seeds []string) (ordered []strin
 	}
 	c.kin.mu.Lock()
 	defer c.kin.mu.Unlock()
-	if c.kin.settled {
+	if c.kin.metOther {
 		return unmarked, last
 	}
 	return append(unmarked, strangers...), last

@@ -165,17 +165,17 @@ func (r *Rings) Plan(q *query.Request, excluded Excluded) Plan {
 		p.coveredIfHeld, liveStores = liveStores, alwaysCovered
 	}
 	p.Covered = func(x Excluded) bool { return ingesters(x) && liveStores(x) }
-	p.Settling = settling(one.at.Ingesters, now) || settling(one.at.LiveStores, now)
+	p.Settling = inTransition(one.at.Ingesters, now) || inTransition(one.at.LiveStores, now)
 	return p
 }
 
-// settleTime is the time after its registration in which a replica and the others still compare their spans.
-const settleTime = 15 * time.Second
+// joinTime is the time after its registration in which a replica and the others still compare their spans.
+const joinTime = 15 * time.Second
 
-// settling reports whether an instance is starting or stopping.
-func settling(r *ring.Ring, now time.Time) bool {
+// inTransition reports whether an instance is starting or stopping.
+func inTransition(r *ring.Ring, now time.Time) bool {
 	return slices.ContainsFunc(r.Instances(), func(i ring.Instance) bool {
-		changing := i.State != ring.Active || now.Sub(time.Unix(i.RegisteredTimestamp, 0)).Abs() < settleTime
+		changing := i.State != ring.Active || now.Sub(time.Unix(i.RegisteredTimestamp, 0)).Abs() < joinTime
 		return changing && i.IsHealthy(ring.Reporting, r.Config().HeartbeatTimeout, now)
 	})
 }

@@ -21,9 +21,9 @@ import (
 	"github.com/ringctl/ringctl/internal/clock"
 )
 
-// settleWait bounds the time in which a query waits for a change of the rings to reach this process and the replicas.
+// changeWait bounds the time in which a query waits for a change of the rings to reach this process and the replicas.
 // A routine restart then delays a few queries instead of refusing them.
-const settleWait = 5 * time.Second
+const changeWait = 5 * time.Second
 
 // copyWait bounds the time in which a query waits for replicas that are copying spans, if no other has them all. That
 // happens when all owners of some tokens are new.
@@ -41,8 +41,8 @@ func mayAwaitCopies(ctx context.Context, excluded Excluded, waited time.Duration
 	})
 }
 
-// settlePauses separate the attempts within settleWait.
-var settlePauses = backoff.Policy{First: 100 * time.Millisecond, Max: 800 * time.Millisecond}
+// changePauses separate the attempts within changeWait.
+var changePauses = backoff.Policy{First: 100 * time.Millisecond, Max: 800 * time.Millisecond}
 
 // queryReplicas queries the replicas of a plan and adds their responses to g. A request that counts each span once is planned
 // again without the replicas that failed or that could not confirm to have every span.
@@ -50,13 +50,13 @@ func (q *Querier) queryReplicas(ctx context.Context, plan Plan, g *merger) {
 	excluded, pauses, began := Excluded{}, 0, time.Now()
 	slow := q.laggards.slow(began)
 	for {
-		mayAbandon := time.Since(began) < min(settleWait, cmp.Or(q.cfg.MaxWait, settleWait))/2
+		mayAbandon := time.Since(began) < min(changeWait, cmp.Or(q.cfg.MaxWait, changeWait))/2
 		r := q.round(ctx, plan, excluded, slow, g.q, mayAbandon)
 		q.declines.note(g.q.Tenant, r.excluded, time.Now())
 		goesOn := r.refused == nil && ctx.Err() == nil
 		waited := time.Since(began)
 		patient := goesOn && waited < cmp.Or(q.cfg.MaxWait, copyWait)
-		mayWait := patient && waited < settleWait
+		mayWait := patient && waited < changeWait
 		gaps := slices.Concat(gap.Match(plan.Missing, plan.Lacks), r.thinGaps(), r.soleHolderGaps())
 		covered := plan.Covered != nil && plan.Covered(r.excluded)
 		if r.formerHolds {
@@ -94,7 +94,7 @@ func (q *Querier) queryReplicas(ctx context.Context, plan Plan, g *merger) {
 			return
 		}
 		// Each round evaluates the query again, which takes time from the copying. The next one notices the end of ctx.
-		_ = clock.Sleep(ctx, max(settlePauses.Delay(pauses), waited/6))
+		_ = clock.Sleep(ctx, max(changePauses.Delay(pauses), waited/6))
 		pauses++
 		plan = q.plan(g.q, excluded)
 	}

@@ -9,7 +9,7 @@ import (
 
 // This file has the decisions of the core about surveys. An exchange starts an agreement with another replica
 // (invariant 8 of [link]), and surveys extend it for as long as they find no difference. Whatever a survey does not
-// settle is left to an exchange, so a survey that fails or omits a replica costs messages, but never a span.
+// decide is left to an exchange, so a survey that fails or omits a replica costs messages, but never a span.
 
 const (
 	// surveyFrom is the number of other replicas from which surveys are used. A survey takes two calls for each replica
@@ -22,8 +22,8 @@ const (
 	maxReach = retention - 2*maxSkew
 )
 
-// errUnsettled says that only an exchange can tell whether another replica has spans that are missing here.
-var errUnsettled = errors.New("it has not been compared")
+// errUndecided says that only an exchange can tell whether another replica has spans that are missing here.
+var errUndecided = errors.New("it has not been compared")
 
 // roster has the members of a survey by their IDs. It does not change.
 type roster struct {
@@ -83,25 +83,25 @@ func (c *core) noteSurvey(response *peerpb.SurveyResponse, known roster, sent, n
 
 // standing returns nil if a survey shows that this replica has the spans that another one had then. errOwners says the
 // same of the spans that the other replica takes this one to own. errUnreachable says that the coordinator got no
-// response, and errUnsettled that the survey shows nothing.
+// response, and errUndecided that the survey shows nothing.
 func (c *core) standing(l *link, f *findings) error {
 	if f == nil {
-		return errUnsettled
+		return errUndecided
 	}
 	m, a := f.members[l.id], l.agreement
 	switch {
 	case f.silent[l.id]:
 		return errUnreachable
 	case m == nil, peerTime(m.GetStarted()) != l.process.started, peerTime(m.GetComplete()) != l.process.diskSince:
-		return errUnsettled // the agreement is with another process
+		return errUndecided // the agreement is with another process
 	case m.GetThin(), m.GetShards() != c.placed.Shards, c.placed.spread().differs(spreadOf(m.GetPlacement())):
-		return errUnsettled // an exchange notes what that means for earlier placements
+		return errUndecided // an exchange notes what that means for earlier placements
 	case a.until < peerTime(f.GetSince()), a.until <= peerTime(f.GetDifferences()[l.id]):
-		return errUnsettled
+		return errUndecided
 	case a.epoch != c.epoch && a.made >= peerTime(f.GetEarliest()):
 		// The agreement is newer than the survey and was made under other owners, so it may have skipped a move that
 		// matters under the owners of the survey.
-		return errUnsettled
+		return errUndecided
 	case m.GetOwners() != c.share.owners:
 		return errOwners
 	}
@@ -118,15 +118,15 @@ func (c *core) extend(l *link, f *findings, exchanging bool) error {
 	until := peerTime(f.GetUntil())
 	l.agreement.until = max(l.agreement.until, until)
 	if exchanging || len(l.missing) > 0 {
-		return errUnsettled
+		return errUndecided
 	}
 	// A survey from before a change of the owners does not have the last spans that the former owners got.
-	at := f.began.Add(-settle)
+	at := f.began.Add(-flightTime)
 	if at.Before(c.changed) && c.changed.Sub(at) < maxSkew {
 		return standing
 	}
 	if at.Before(c.changed) { // the clock has gone back, and an exchange does not depend on it
-		return errUnsettled
+		return errUndecided
 	}
 	l.disagreement = standing
 	if standing != nil {
@@ -152,7 +152,7 @@ func (c *core) vouch(l *link, f *findings, of *confirmation, now time.Time) erro
 	switch {
 	case standing != nil:
 	case l.agreement.exceptDebt && c.owes(l, of.tenant, of.wanted):
-		return errUnsettled
+		return errUndecided
 	case !l.agreement.exceptDebt && of.epoch == c.epoch:
 		c.cover(c.share, of.tenant, f.GetBlocks()[l.id].GetIds(), now)
 	}

@@ -53,7 +53,7 @@ func (r *Reconciler) refreshOrDetach(ctx context.Context, to *conn, wg *sync.Wai
 	done := make(chan struct{})
 	wg.Go(func() {
 		defer close(done)
-		if err := r.refresh(ctx, to, r.cfg.Now(), settle, ""); err != nil && ctx.Err() == nil {
+		if err := r.refresh(ctx, to, r.cfg.Now(), flightTime, ""); err != nil && ctx.Err() == nil {
 			r.log.Debug("replica not reconciled", "replica", to.link.id, "err", err)
 		}
 	})
@@ -99,10 +99,10 @@ func (r *Reconciler) due(ctx context.Context, round int) (responsive, doubtful [
 			silent = append(silent, to)
 		case errors.Is(standing, errUnreachable), to.failed.Load(), to.isSlowerThan(limit):
 			doubtful = append(doubtful, to) // also if it is equal, because only a call can show that it has recovered
-		case errors.Is(standing, errUnsettled):
+		case errors.Is(standing, errUndecided):
 			responsive = append(responsive, to)
 		case to.link.agreement.exceptDebt && r.core.needsBackfill(to.link, now) && !to.backfilling.runs():
-			responsive = append(responsive, to) // no survey can settle this debt
+			responsive = append(responsive, to) // no survey can pay this debt
 		}
 	}
 	// The coordinator notices when a silent replica returns, unless only the coordinator cannot reach it. For that case

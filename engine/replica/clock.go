@@ -21,7 +21,7 @@ func (t peerTime) here(ahead time.Duration) time.Time { return time.Unix(0, int6
 // forwardClock follows a clock but never goes back. Other replicas ask for what changed since a time that they were
 // told, so a span that is dated before it would never be compared.
 //
-// After a step back it runs at half speed until it is right again. If it stood still, cells would neither settle nor
+// After a step back it runs at half speed until it is right again. If it stood still, cells would neither age nor
 // expire. If it stayed ahead, the next restart would be a step back.
 type forwardClock struct {
 	wall           func() time.Time

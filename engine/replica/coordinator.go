@@ -144,7 +144,7 @@ const maxNarrowings = 3
 // runSurvey collects and compares the sums of all replicas, for one tenant or for all ("").
 func (r *Reconciler) runSurvey(ctx context.Context, tenantID string, since int64) *survey {
 	r.m.surveys.Inc()
-	forQuery, leftOut := tenantID != "", settle
+	forQuery, leftOut := tenantID != "", flightTime
 	if forQuery {
 		leftOut = 0
 	}

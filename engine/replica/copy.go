@@ -97,7 +97,7 @@ func (r *Reconciler) copyAbsent(ctx context.Context, t *transfer, keys []uint64)
 			return 0, errCopying
 		}
 		// The copy that had the turn may have brought the same spans.
-		err := r.keyed(t.keys.GetByContent()).RemoveHeld(ctx, t.tenant, began.Add(-settle), missing)
+		err := r.keyed(t.keys.GetByContent()).RemoveHeld(ctx, t.tenant, began.Add(-flightTime), missing)
 		if err != nil {
 			return 0, err
 		}
@@ -149,9 +149,9 @@ const scansPerCopy = 256
 // on their way here arrive within arrivalWait.
 func (r *Reconciler) removeHeld(ctx context.Context, t *transfer, keys map[uint64]struct{}) error {
 	since, held := t.since.here(t.ahead), r.keyed(t.keys.GetByContent())
-	if r.cfg.Now().Sub(since) < 2*settle {
+	if r.cfg.Now().Sub(since) < 2*flightTime {
 		for wait := time.Millisecond; wait < arrivalWait; wait *= 2 {
-			if err := held.RemoveHeld(ctx, t.tenant, since.Add(-settle), keys); err != nil || len(keys) == 0 {
+			if err := held.RemoveHeld(ctx, t.tenant, since.Add(-flightTime), keys); err != nil || len(keys) == 0 {
 				return err
 			}
 			if len(keys) > keysPerFetch { // so many are not just late

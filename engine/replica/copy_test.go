@@ -134,13 +134,13 @@ func TestAnExchangeOfManyTenantsGivesWayToAQuery(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	g.ahead.Store(int64(2 * settle))
+	g.ahead.Store(int64(2 * flightTime))
 	l := b.reachable()[0]
 	g.fetching = func() { // a query arrives during the first copy, which is slow
 		l.exchanging.waiting.Store(1)
 		g.ahead.Add(int64(2 * longCopy))
 	}
-	err := b.refresh(t.Context(), l, g.now(), settle, "")
+	err := b.refresh(t.Context(), l, g.now(), flightTime, "")
 	if got := b.store.Tenants(); !errors.Is(err, errCopying) || !slices.Equal(got, tenants[:1]) {
 		t.Fatalf("got the tenants %v and the error %v, want only the first and %v", got, err, errCopying)
 	}

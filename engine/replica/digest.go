@@ -242,22 +242,24 @@ func (d *digests) reply(
 }
 
 // differences returns the result of compare for each tenant of a response, which may be nil.
-func (d *digests) differences(replica string, theirs *peerpb.DigestResponse, settle time.Duration) map[string]peerTime {
+func (d *digests) differences(
+	replica string, theirs *peerpb.DigestResponse, flightTime time.Duration,
+) map[string]peerTime {
 	out := make(map[string]peerTime, len(theirs.GetTenants()))
 	for _, t := range theirs.GetTenants() {
-		out[t.GetTenant()] = peerTime(d.compare(replica, t, theirs.GetByContent(), theirs.GetNow()-int64(settle)))
+		out[t.GetTenant()] = peerTime(d.compare(replica, t, theirs.GetByContent(), theirs.GetNow()-int64(flightTime)))
 	}
 	return out
 }
 
 // compare finds the cells in which another replica has other spans than this one. It leaves out those that the other one
-// began after settled. lacks is the earliest time from which spans may be missing here, 0 for none.
-func (d *digests) compare(replica string, theirs *peerpb.TenantDigest, byContent bool, settled int64) (lacks int64) {
+// began after landed. lacks is the earliest time from which spans may be missing here, 0 for none.
+func (d *digests) compare(replica string, theirs *peerpb.TenantDigest, byContent bool, landed int64) (lacks int64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	n, t := d.number(replica), d.tenants[theirs.GetTenant()]
 	for i, first := range theirs.GetFirst() {
-		if i >= len(theirs.GetPeriod()) || i >= len(theirs.GetSum()) || first > settled || lacks != 0 && lacks <= first {
+		if i >= len(theirs.GetPeriod()) || i >= len(theirs.GetSum()) || first > landed || lacks != 0 && lacks <= first {
 			continue
 		}
 		if t == nil || t.sum(theirs.GetPeriod()[i], n).of(byContent) != theirs.GetSum()[i] {

@@ -13,9 +13,9 @@ import (
 
 // goal describes the result that an exchange must achieve.
 type goal struct {
-	since  time.Time     // a comparison after this time need not be repeated
-	settle time.Duration // spans that arrived less long ago are left out
-	tenant string        // whose missing spans are copied; "" for all
+	since      time.Time     // a comparison after this time need not be repeated
+	flightTime time.Duration // spans that arrived less long ago are left out
+	tenant     string        // whose missing spans are copied; "" for all
 	// forQuery leaves a copy of many spans to the background, because the query would not wait for it.
 	forQuery bool
 }
@@ -158,7 +158,7 @@ func (c *core) end(x *exchange, complete bool) {
 	l := x.link
 	x.step, x.disagreement = step{kind: stepEnd}, l.disagreement
 	if x.compared {
-		l.compared = mark{own(x.began.Add(-x.settle)), x.epoch}
+		l.compared = mark{own(x.began.Add(-x.flightTime)), x.epoch}
 	}
 	owes := x.hadDebt && (x.epoch != c.epoch || l.hasDebt()) // a backfill may have ended meanwhile
 	if complete && !owes {
@@ -169,8 +169,8 @@ func (c *core) end(x *exchange, complete bool) {
 	}
 }
 
-// noteComparison notes the tenants of which the other replica has had spans for longer than settle that are not here.
-// For a query, which names its tenant, it also learns which blocks of the other replica are covered.
+// noteComparison notes the tenants of which the other replica has had spans for longer than flightTime that are not
+// here. For a query, which names its tenant, it also learns which blocks of the other replica are covered.
 func (c *core) noteComparison(x *exchange, o outcome, now time.Time) {
 	l, d, theirNow := x.link, o.digest, peerTime(o.digest.GetNow())
 	x.compared = true
@@ -186,14 +186,14 @@ func (c *core) noteComparison(x *exchange, o outcome, now time.Time) {
 		l.cursor = theirNow
 		return
 	}
-	settled, next := theirNow.add(-x.settle), theirNow
+	landed, next := theirNow.add(-x.flightTime), theirNow
 	for _, t := range d.GetTenants() {
 		lacks := l.cursor // if the digests do not reach back that far, any span since then may be missing
 		if l.cursor >= peerTime(d.GetFrom()) {
 			lacks = o.differences[t.GetTenant()]
-			// Spans that have not settled were not compared, so the cursor must stay before them.
+			// Spans that may be in flight were not compared, so the cursor must stay before them.
 			for _, first := range t.GetFirst() {
-				if peerTime(first) > settled {
+				if peerTime(first) > landed {
 					next = min(next, peerTime(first)-1)
 				}
 			}
@@ -295,7 +295,7 @@ func (c *core) noteProcess(x *exchange, d *peerpb.DigestResponse, now time.Time)
 // continues reports whether the process dates all its spans after a cursor from the process that started at a time. It
 // does not if it has started with an earlier clock than its predecessor had.
 func (p *peerProcess) continues(started, cursor peerTime) bool {
-	return p.started != 0 && (p.started == started || p.started > cursor.add(settle))
+	return p.started != 0 && (p.started == started || p.started > cursor.add(flightTime))
 }
 
 func later(a, b time.Time) time.Time {

@@ -72,11 +72,11 @@ func (l *link) check(now time.Time, exchanging bool) error {
 		return fmt.Errorf("invariant 3: no cursor, but compared %d, caught up %d, missing %v", compared, caughtUp, l.missing)
 	case l.lacking && len(l.missing) == 0 && !exchanging:
 		return errors.New("invariant 4: lacking, but nothing is missing")
-	case compared > own(now) || caughtUp > compared+ownTime(settle):
+	case compared > own(now) || caughtUp > compared+ownTime(flightTime):
 		return fmt.Errorf("invariant 5: caught up %d, compared %d, now %d", caughtUp, compared, own(now))
 	}
 	for tenantID, since := range l.missing {
-		if since > l.cursor.add(settle) {
+		if since > l.cursor.add(flightTime) {
 			return fmt.Errorf("invariant 4: spans of %s are missing since %d, cursor %d", tenantID, since, l.cursor)
 		}
 	}

@@ -26,15 +26,15 @@ type link struct {
 	cursor peerTime
 	// missing has the tenants with spans that are not here, and since when the peer has these spans.
 	//
-	// Invariant 4: each time is at most cursor + settle. The cursor steps back before spans that have not settled,
+	// Invariant 4: each time is at most cursor + flightTime. The cursor steps back before spans that may be in flight,
 	// which only compares them again. Between exchanges, lacking implies that missing is not empty.
 	missing map[string]peerTime
 	lacking bool // the last exchange has left something in missing
 
 	// compared is when this replica last knew all that the peer had.
 	//
-	// Invariant 5: compared is not in the future, and caughtUp is at most compared + settle. It may exceed compared,
-	// because a periodic exchange leaves out the last moments and so sets compared back.
+	// Invariant 5: compared is not in the future, and caughtUp is at most compared + flightTime. It may exceed
+	// compared, because a periodic exchange leaves out the last moments and so sets compared back.
 	compared mark
 	// caughtUp is the last value of compared at which nothing was missing or owed.
 	//

@@ -70,8 +70,9 @@ type Config struct {
 
 const (
 	exchangePeriod = time.Second
-	// settle is the age from which spans are compared every second: most younger ones are on their way to each replica.
-	settle = 750 * time.Millisecond
+	// flightTime is the age from which spans are compared every second: most younger ones are on their way to each
+	// replica.
+	flightTime = 750 * time.Millisecond
 	// arrivalWait delays the copying of missing spans for a query, because most are already on their way.
 	arrivalWait = 200 * time.Millisecond
 	// A replica that does not answer a call in time counts as unreachable.
@@ -213,11 +214,11 @@ func (r *Reconciler) connect(now time.Time) (out []*conn) {
 }
 
 // refresh compares digests with another replica, unless that was done since a time, and copies what is missing or owed,
-// of one tenant or of all (""). It leaves out spans younger than settle.
+// of one tenant or of all (""). It leaves out spans younger than flightTime.
 func (r *Reconciler) refresh(
-	ctx context.Context, to *conn, since time.Time, settle time.Duration, tenant string,
+	ctx context.Context, to *conn, since time.Time, flightTime time.Duration, tenant string,
 ) error {
-	g := goal{since: since, settle: settle, tenant: tenant}
+	g := goal{since: since, flightTime: flightTime, tenant: tenant}
 	due := decide(r, func(c *core, now time.Time) bool { return c.needsBackfill(to.link, now) })
 	if due && to.backfilling.tryAcquire() {
 		defer to.backfilling.release()
@@ -250,7 +251,7 @@ func (r *Reconciler) takeStep(ctx context.Context, to *conn, x *exchange) {
 		r.m.comparisons.Inc()
 		s.request.Role, s.request.ByContent = r.cfg.Role, r.hasContentKeys()
 		o.digest, o.err = timedCall(ctx, to, r.peers.Digest, s.request)
-		o.differences = r.digests.differences(to.link.id, o.digest, x.settle)
+		o.differences = r.digests.differences(to.link.id, o.digest, x.flightTime)
 	} else {
 		o.err = r.copy(ctx, &transfer{step: s, from: to, task: &to.exchanging, forQuery: x.forQuery})
 	}

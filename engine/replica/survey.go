@@ -44,12 +44,14 @@ type survey struct {
 // pair names a replica that may have spans which another one lacks.
 type pair struct{ has, lacks string }
 
-// newSurvey adds up the balances of the members. It leaves out the periods that every member began within settle.
-func newSurvey(since int64, settle time.Duration, members map[string]*peerpb.SumsResponse, silent []string) *survey {
+// newSurvey adds up the balances of the members. It leaves out the periods that every member began within flightTime.
+func newSurvey(
+	since int64, flightTime time.Duration, members map[string]*peerpb.SumsResponse, silent []string,
+) *survey {
 	type total struct {
 		balance uint64
 		first   int64
-		settled bool
+		landed  bool
 	}
 	s := &survey{since: since, earliest: math.MaxInt64, members: members, silent: silent}
 	totals := map[int64]total{}
@@ -60,7 +62,7 @@ func newSurvey(since int64, settle time.Duration, members map[string]*peerpb.Sum
 			t.balance ^= p.GetBalance()
 			if first := p.GetFirst(); first != 0 {
 				t.first = min(first, cmp.Or(t.first, first))
-				t.settled = t.settled || first <= m.GetNow()-int64(settle)
+				t.landed = t.landed || first <= m.GetNow()-int64(flightTime)
 			}
 			totals[p.GetPeriod()] = t
 		}
@@ -69,7 +71,7 @@ func newSurvey(since int64, settle time.Duration, members map[string]*peerpb.Sum
 	for number, t := range totals {
 		switch {
 		case t.balance == 0 || t.first == 0:
-		case t.settled:
+		case t.landed:
 			s.open = append(s.open, number)
 		default: // the next survey compares it
 			s.until = min(s.until, t.first-1)

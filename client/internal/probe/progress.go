@@ -68,9 +68,9 @@ func (t task) narrow(all product.Series) product.Series {
 // workCount has the counters of a task.
 type workCount struct {
 	done, failed float64
-	// forgiven is the number of failures that may have come before the last success. settled is true if they all have.
+	// forgiven is the number of failures that may have come before the last success. certain is true if they all have.
 	forgiven float64
-	settled  bool
+	certain  bool
 }
 
 func signsOf(p *model.Process) (out []*product.Sign) {
@@ -214,9 +214,9 @@ func (s *workSample) countedState(m transport.Metrics, sign task, earlier workSa
 	if sign.DoneCountsFailures {
 		successes -= failed - before.failed
 	}
-	now := workCount{done: done, failed: failed, forgiven: before.forgiven, settled: before.settled}
+	now := workCount{done: done, failed: failed, forgiven: before.forgiven, certain: before.certain}
 	if successes > 0 || (!follows && done > 0) {
-		now.forgiven, now.settled = failed, follows
+		now.forgiven, now.certain = failed, follows
 	}
 	s.counters[sign] = now
 	switch {
@@ -226,7 +226,7 @@ func (s *workSample) countedState(m transport.Metrics, sign task, earlier workSa
 		return advancing
 	case failed-now.forgiven >= fewestFailures:
 		return stalled
-	case now.settled:
+	case now.certain:
 		return advancing
 	}
 	s.undecided = s.undecided || queue > 0
