@@ -107,3 +107,19 @@ func TestLines(t *testing.T) {
 		wantError(t, checkLines(dir, "HEAD"), want)
 	}
 }
+
+func TestExports(t *testing.T) {
+	const released = "package a; func Old() {}; "
+	old := module(t, "a/a.go", released)
+	for _, c := range []struct{ file, text, want string }{
+		{"a/new.go", "package a; func New() {}", "a.New is new"},
+		{"a/new.go", "package a; const New = 1", "a.New is new"},
+		{"a/new.go", "package a; type New int; func f(New) {}", "a.New is new"},
+		{"a/new.go", "package a; type New int; func Used() New { return 0 }", ""},
+		{"engine/new.go", "package engine; func New() {}", ""},
+		{"a/internal/c/new.go", "package c; func New() {}", ""},
+	} {
+		current := module(t, "a/a.go", released, c.file, c.text, "b/b.go", "package b; var _ = a.Used")
+		wantError(t, checkExports(old, current), c.want)
+	}
+}
