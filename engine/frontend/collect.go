@@ -28,7 +28,7 @@ func (s *session) runJobs(ctx context.Context, plan *jobPlan, m *merger, querier
 	if s.onPartial == nil || len(plan.jobs) == 1 {
 		ticker.Stop()
 	}
-	d := &dispatcher{s: s, plan: plan, m: m, queriers: queriers, width: len(plan.jobs)}
+	d := &dispatcher{s: s, plan: plan, m: m, queriers: queriers, next: m.merged, width: len(plan.jobs)}
 	d.done = make(chan int, len(plan.jobs))
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -95,11 +95,8 @@ func (d *dispatcher) end(i int) error {
 	if d.plan.jobs[i].Waits == query.WaitsUncovered && d.m.jobs[i].hasWaited() {
 		d.stopped = errWaited
 	}
-	if i == 0 && d.stopped == nil && d.m.jobs[i].err == nil {
-		d.stopped = d.s.checkOverdue(d.plan, &d.m.jobs[i])
-		if d.stopped == nil {
-			d.stopped = d.plan.checkLate(d.m.jobs[i].response)
-		}
+	if d.plan.jobs[i].Recent && d.stopped == nil && d.m.jobs[i].err == nil {
+		d.stopped = d.checkReplicas(i)
 	}
 	if d.stopped != nil || d.width > 1 && d.m.jobs[i].lackedMemory() {
 		for _, cancel := range d.cancels {
@@ -116,6 +113,18 @@ func (d *dispatcher) end(i int) error {
 		return d.stopped
 	}
 	return nil
+}
+
+// checkReplicas returns an error if the response of a job for the replicas shows that the plan does not hold.
+func (d *dispatcher) checkReplicas(i int) error {
+	job := &d.m.jobs[i]
+	if err := d.s.checkOverdue(d.plan, job); err != nil || i > 0 {
+		return err
+	}
+	if err := d.plan.checkLate(job.response); err != nil {
+		return err
+	}
+	return d.s.checkContinued(d.plan, job.response, d.queriers)
 }
 
 // merger merges the responses of jobs in the order of the jobs, so that partial results begin with the newest data and

@@ -34,6 +34,8 @@ type Block struct {
 	Traces     dedup.IDRange // zero if unknown; it only balances jobs
 	// Settled reports that the block may have left some spans of the blocks in Replaces to other blocks of its time.
 	Settled bool
+	// DisjointFrom lists blocks of its time that have none of its spans.
+	DisjointFrom []string
 }
 
 // Blocks lists the blocks of a tenant with spans in [start, end] (Unix ns; an end

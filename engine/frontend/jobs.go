@@ -19,6 +19,8 @@ const (
 	// blocksPerJob keeps small requests in one job, blocksPerJobStreaming does so less, for the same reason.
 	blocksPerJob          = 8
 	blocksPerJobStreaming = 2
+	// skewsPerRecentAge bounds how much the clocks of the spans of one trace may differ: by 6 minutes by default.
+	skewsPerRecentAge = 4
 )
 
 // jobPlan holds the jobs of a request, those with the newest data first.
@@ -39,6 +41,7 @@ const (
 //     it. Its job names that block in RecentBlocks without tokens, which leaves the shared spans to the earlier reader.
 //  5. For whole traces, the older blocks are in one job or divided by id, never by time, and every job names the same
 //     recent and boundary blocks. So all jobs agree on which traces the replicas evaluate; see [dedup.Use].
+//     The first job also reports the traces for which that may not suffice; see [continuation].
 //  6. If several places evaluate a search, it has SpanKeys, by which the merge recognizes copies.
 //  7. Replicas may read their own copies in place of a recent block only if it overlaps no older block in time. By 4
 //     and 5, shared spans are left to the recent block, and a replica's own copy of them may be in the older one.
@@ -51,6 +54,9 @@ type jobPlan struct {
 	skipped    []gap.Gap // the same, because of a limit
 	// byID reports that jobs share the blocks by trace id instead of by time.
 	byID bool
+	// unshared is the number of jobs at the end that have no such share.
+	unshared     int
+	continuation *continuation // nil unless other jobs may have parts of the replicas' traces
 	// old are the blocks whose spans are not compared with the replicas' spans, although the request counts once.
 	old  []Block
 	late lateness
@@ -99,7 +105,14 @@ func (s *session) plan(req query.Request, w timeRange, queriers []string, late l
 		first.OwnBlocks, blocks = splitOwn(blocks, f.now().Add(-f.cfg.OwnAge))
 	}
 	summaries := s.summariesFor(&req, blocks, len(queriers))
-	switch n := s.jobCount(&req, len(blocks), len(queriers)); { // each case gives every block one reader (2)
+	n := s.jobCount(&req, len(blocks), len(queriers))
+	if severalPlaces && req.WholeTraces && len(blocks) > 0 { // invariant 5
+		p.continuation = newContinuation(req, recent, blocks, summaries, n)
+		first.Open = p.continuation.check(p.window, int64(f.cfg.RecentAge/skewsPerRecentAge), late.continued)
+	}
+	switch { // each case gives every block one reader (2)
+	case p.continuation != nil && late.continued: // the other jobs depend on the response of the first
+		p.byID = true
 	case summaries != nil && req.Metrics != nil && severalPlaces && !req.WholeTraces: // invariant 4
 		p.jobs, p.byID = divideCounting(req, recent, [][]Block{blocks})
 		p.jobs[0].Summaries = summaries
@@ -338,12 +351,18 @@ func (t blockTimes) overlap(b Block) bool {
 // divideByID returns n jobs with all blocks and a share of the trace ids each, so that one querier sees all spans of a trace;
 // see docs/decisions/0004.
 func divideByID(req query.Request, blocks []Block, n int) (jobs []*query.Job) {
-	all, stored := blockIDs(blocks), make([]dedup.StoredIDs, len(blocks))
-	for i, b := range blocks {
-		stored[i] = dedup.StoredIDs{IDRange: b.Traces, Bytes: b.Bytes}
-	}
-	for _, ids := range dedup.DivideStoredIDs(n, stored) {
+	all := blockIDs(blocks)
+	for _, ids := range sharesOf(blocks, n) {
 		jobs = append(jobs, &query.Job{Request: *req.WithIDs(ids), Blocks: all})
 	}
 	return jobs
+}
+
+// sharesOf divides all trace ids into n shares with similar parts of the blocks.
+func sharesOf(blocks []Block, n int) [][]dedup.IDRange {
+	stored := make([]dedup.StoredIDs, len(blocks))
+	for i, b := range blocks {
+		stored[i] = dedup.StoredIDs{IDRange: b.Traces, Bytes: b.Bytes}
+	}
+	return dedup.DivideStoredIDs(n, stored)
 }

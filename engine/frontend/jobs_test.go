@@ -6,11 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"math"
 	"math/rand"
 	"net/http"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -56,6 +58,12 @@ type scattered struct {
 
 	queriers int
 	cached   bool // jobs are divided for a cache of results
+
+	// stored and held replace blocks and heads; see [timeline].
+	stored    map[string]columnar.Source
+	held      [replicas]atomic.Pointer[columnar.Source]
+	summaries []string         // are offered, but cannot be opened
+	beforeJob func(*query.Job) // may change a job on its way
 }
 
 func (s *scattered) Overlapping(string, int64, int64) ([]Block, []string) { return s.list, nil }
@@ -65,7 +73,17 @@ func (s *scattered) Open(_ context.Context, _, id string) (columnar.Source, erro
 	if b := s.blocks[id]; b != nil {
 		return b, nil
 	}
+	if b := s.stored[id]; b != nil {
+		return b, nil
+	}
 	return nil, errors.New("no such block")
+}
+
+func (s *scattered) head(replica int) columnar.Source {
+	if held := s.held[replica].Load(); held != nil {
+		return *held
+	}
+	return s.heads[replica]
 }
 
 func tokensOf(replica int) dedup.TokenRange {
@@ -75,7 +93,7 @@ func tokensOf(replica int) dedup.TokenRange {
 
 func (s *scattered) Plan(q *query.Request, excluded querier.Excluded) querier.Plan {
 	if s.local {
-		return querier.Plan{Local: []columnar.Source{s.heads[0], s.heads[1], s.heads[2]}}
+		return querier.Plan{Local: []columnar.Source{s.head(0), s.head(1), s.head(2)}}
 	}
 	if s.rings != nil {
 		return s.rings.Plan(q, excluded)
@@ -104,7 +122,7 @@ func (s *scattered) Query(ctx context.Context, addr string, _ peer.Role, q *quer
 		response.Incomplete = "it is still copying spans"
 		return response, nil
 	}
-	held := []columnar.Source{s.heads[addr[0]-'0']}
+	held := []columnar.Source{s.head(int(addr[0] - '0'))}
 	response, err := executor.RunRecent(ctx, q, held, s, 2)
 	if err == nil {
 		response.Late = executor.LateInRecentData(ctx, q, held)
@@ -116,6 +134,10 @@ func (s *scattered) Query(ctx context.Context, addr string, _ peer.Role, q *quer
 }
 
 func (s *scattered) RunJob(ctx context.Context, _ string, p *query.Job) (*query.Response, error) {
+	if s.beforeJob != nil {
+		p = new(*p)
+		s.beforeJob(p)
+	}
 	cfg := querier.Config{Threads: 2, Concurrent: 4, ReplicaTimeout: time.Minute}
 	return querier.New(cfg, s, s, s).RunJob(ctx, p)
 }
@@ -123,12 +145,18 @@ func (s *scattered) RunJob(ctx context.Context, _ string, p *query.Job) (*query.
 func (s *scattered) frontend() *Frontend {
 	now := time.Unix(0, querytest.Epoch)
 	cfg := Config{Timeout: time.Minute, Replicated: true, RecentAge: recentAge, DefaultLimit: 20, MaxLimit: 100, CachedJobs: s.cached}
-	cfg.OwnAge = recentAge / 2
+	cfg.OwnAge, cfg.Summaries = recentAge/2, func(string) []string { return s.summaries }
 	return New(cfg, s, s, s, func() time.Time { return now }, slog.New(slog.DiscardHandler), prometheus.NewRegistry())
 }
 
 // scatter distributes the spans of each trace over adjacent places.
 func scatter(t *testing.T, r *rand.Rand, otlp [][]byte) *scattered {
+	t.Helper()
+	return scatterTraces(t, r, otlp, false)
+}
+
+// scatterTraces is scatter. With continued, traces also begin in any old block and continue in any recent place.
+func scatterTraces(t *testing.T, r *rand.Rand, otlp [][]byte, continued bool) *scattered {
 	t.Helper()
 	var heads [replicas]querytest.MemoryBuilder
 	var blocks [oldBlocks + boundaryBlocks + recentBlocks]querytest.MemoryBuilder
@@ -137,7 +165,11 @@ func scatter(t *testing.T, r *rand.Rand, otlp [][]byte) *scattered {
 		one := func(first, n int) int { return first + r.Intn(n) }
 		old, edge, late, head := one(0, oldBlocks), one(oldBlocks, boundaryBlocks), one(oldBlocks+boundaryBlocks, recentBlocks), len(blocks)
 		all := [][]int{{old}, {old, one(0, oldBlocks)}, {old, edge}, {edge}, {edge, late}, {late}, {late, one(oldBlocks+boundaryBlocks, recentBlocks), head}, {edge, late, head}, {head}}
+		if continued {
+			all = append(all, []int{old, head}, []int{edge, head}, []int{old, late}, []int{old, edge, late, head})
+		}
 		d.places = all[r.Intn(len(all))]
+		d.rootsFirst = d.places[0] < oldBlocks+boundaryBlocks && continued
 		if err := trace.Walk(m, d); err != nil {
 			t.Fatal(err)
 		}
@@ -182,6 +214,8 @@ type scatterer struct {
 	blocks []querytest.MemoryBuilder
 	places []int
 	spans  int
+	// rootsFirst keeps spans without a parent in the first place, since no span is older than its root.
+	rootsFirst bool
 }
 
 func (d *scatterer) Resource(g *trace.Group) error {
@@ -212,6 +246,13 @@ func (d *scatterer) Span(raw []byte) error {
 		at = d.places[d.r.Intn(len(d.places))]
 	}
 	d.spans++
+	var s trace.Span
+	if err := trace.DecodeSpan(raw, &s); err != nil {
+		return err
+	}
+	if d.rootsFirst && s.ParentID == (trace.SpanID{}) {
+		return d.blocks[d.places[0]].Span(raw)
+	}
 	if at < len(d.blocks) {
 		if other := d.places[d.r.Intn(len(d.places))]; other != at && other < len(d.blocks) { // a copy that no merge has removed
 			if err := d.blocks[other].Span(raw); err != nil {
@@ -219,11 +260,6 @@ func (d *scatterer) Span(raw []byte) error {
 			}
 		}
 		return d.blocks[at].Span(raw)
-	}
-	var s trace.Span
-	err := trace.DecodeSpan(raw, &s)
-	if err != nil {
-		return err
 	}
 	token := trace.Token("", s.TraceID)
 	for k := range replicas {
@@ -246,7 +282,7 @@ func (d *scatterer) Span(raw []byte) error {
 
 // sources returns all spans for a direct evaluation.
 func (s *scattered) sources() []columnar.Source {
-	out := []columnar.Source{s.heads[0], s.heads[1], s.heads[2]}
+	out := slices.AppendSeq([]columnar.Source{s.head(0), s.head(1), s.head(2)}, maps.Values(s.stored))
 	for _, b := range s.blocks {
 		out = append(out, b)
 	}

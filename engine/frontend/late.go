@@ -21,6 +21,8 @@ const lateRounds = 4
 type lateness struct {
 	times  []query.Times
 	rounds int
+	// continued says that some recent spans belong to traces of old blocks; see [continuation].
+	continued bool
 }
 
 func (b *Block) times() query.Times { return query.Times{Start: b.Start, End: b.End} }
@@ -97,6 +99,6 @@ func (p *jobPlan) checkLate(response *query.Response) error {
 		response.AddGaps(gap.New(gap.Inconsistent, "spans that were sent again may count twice while old spans arrive"))
 		return nil
 	}
-	p.late = lateness{query.MergeTimes(p.late.times, response.Late), p.late.rounds + 1}
+	p.late.times, p.late.rounds = query.MergeTimes(p.late.times, response.Late), p.late.rounds+1
 	return errLate
 }

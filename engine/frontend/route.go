@@ -88,14 +88,22 @@ func withoutRange(req query.Request) query.Request {
 
 // querierOf returns the querier that should run job i, or "" for any. The queriers are sorted.
 func (p *jobPlan) querierOf(i int, queriers []string) string {
-	switch blocks, shares := p.jobs[i].Blocks, len(p.jobs)-1; {
+	switch blocks, shares := p.jobs[i].Blocks, len(p.jobs)-1-p.unshared; {
 	case len(blocks) == 0:
 		return ""
-	case p.byID && shares > 1:
-		return queriers[(2*i-1)*len(queriers)/(2*shares)] // by the middle of its share
+	case p.byID && i <= shares:
+		return querierOfShare(i-1, shares, blocks[0], queriers)
 	default:
 		return rendezvous.Owner(queriers, blocks[0])
 	}
+}
+
+// querierOfShare returns the querier for one of n shares of the trace ids. A single share goes with its first block.
+func querierOfShare(share, n int, firstBlock string, queriers []string) string {
+	if n <= 1 {
+		return rendezvous.Owner(queriers, firstBlock)
+	}
+	return queriers[(2*share+1)*len(queriers)/(2*n)] // by the middle of the share
 }
 
 // runJob runs a job on the preferred or the least busy querier, and on another one when the first cannot be reached. It

@@ -104,7 +104,14 @@ func (s *session) runRound(req query.Request, w timeRange, late lateness) (*resu
 	}
 	plan := s.plan(req, w, queriers, late)
 	m := &merger{ctx: s.ctx, req: &req, jobs: make([]jobResult, len(plan.jobs))}
-	switch err := s.runJobs(s.ctx, &plan, m, queriers); {
+	err := s.runJobs(s.ctx, &plan, m, queriers)
+	if err == nil && plan.continuation != nil && late.continued {
+		err = s.runContinued(&plan, m, queriers)
+	}
+	switch {
+	case errors.Is(err, errContinued):
+		late.continued = true
+		return s.runRound(req, w, late)
 	case errors.Is(err, errWaited):
 		req.Waits = query.WaitsCovered
 		return s.runRound(req, w, late)

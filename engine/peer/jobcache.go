@@ -26,7 +26,7 @@ type CachedJobs struct {
 
 // RunJob is [Client.RunJob] with the cache.
 func (c CachedJobs) RunJob(ctx context.Context, addr string, job *query.Job) (*query.Response, error) {
-	if job.Recent || job.TraceID != nil {
+	if job.Recent || job.TraceID != nil || len(job.Locate) > 0 {
 		return c.Client.RunJob(ctx, addr, job)
 	}
 	request, err := proto.MarshalOptions{Deterministic: true}.Marshal(encodeJob(job))

@@ -32,6 +32,7 @@ func encodeResponse(r *query.Response, mem *budget.Budget) (*peerpb.QueryRespons
 	out.Split, out.Holds, out.OwnBlocks = encodeSplitReport(r.Split), r.Holds, r.OwnBlocks
 	out.FewestCopies, out.SoleHolders = uint32(r.FewestCopies), r.SoleHolders
 	out.Declined = encodeTokens(r.Declined)
+	encodeTraceLists(out, r)
 	for _, t := range r.Late {
 		out.Late = append(out.Late, encodeTimes(t))
 	}
@@ -76,6 +77,9 @@ func decodeResponse(ctx context.Context, q *query.Request, r *peerpb.QueryRespon
 	out.Split, err = decodeSplitReport(r.GetSplit())
 	if err != nil {
 		return nil, err
+	}
+	if err := decodeTraceLists(out, r); err != nil {
+		return nil, status.Errorf(codes.Internal, "malformed response: %v", err)
 	}
 	out.Declined, err = decodeTokens(r.GetDeclined())
 	if err != nil {

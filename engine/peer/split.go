@@ -62,6 +62,7 @@ func decodeSplitReport(r *peerpb.SplitReport) (*query.SplitReport, error) {
 }
 
 func joinIDs(ids []trace.ID) (joined []byte) {
+	joined = slices.Grow(joined, len(ids)*len(trace.ID{}))
 	for _, id := range ids {
 		joined = append(joined, id[:]...)
 	}
@@ -72,6 +73,7 @@ func cutIDs(joined []byte) (ids []trace.ID, _ error) {
 	if len(joined)%len(trace.ID{}) != 0 {
 		return nil, status.Errorf(codes.InvalidArgument, "list of trace ids with %d bytes", len(joined))
 	}
+	ids = slices.Grow(ids, len(joined)/len(trace.ID{}))
 	for id := range slices.Chunk(joined, len(trace.ID{})) {
 		ids = append(ids, trace.ID(id))
 	}

@@ -46,6 +46,8 @@ func requests() map[string]*query.Request {
 		"whole traces": with(query.Request{
 			Search:      &search.Request{Query: "{ } >> { }", Tenant: "team-a", RecentBlockTokens: []dedup.TokenRange{}}, // none, not all
 			WholeTraces: true, RecentBlocks: []string{"b3"}, BoundaryBlocks: []string{"b4", "b5"},
+			Open:   &query.OpenCheck{Within: query.Times{Start: 1, End: 2}, HeldBefore: 3, BlocksBefore: 4, LeaveOut: true},
+			Locate: []trace.ID{{1}, {2}},
 		}),
 		"metrics": with(query.Request{Metrics: &metrics.Request{
 			Query: "{} | rate()", Start: -1, End: 1<<62 + 1, Step: 15e9, Instant: true, Exemplars: 4, MaxSeries: 9, Tenant: "team-a", Tokens: tokens, RecentBlockTokens: tokens[1:],
@@ -60,6 +62,10 @@ func requests() map[string]*query.Request {
 func response(q *query.Request) *query.Response {
 	r := &query.Response{Missing: []string{"block b7: gone"}, Incomplete: "not yet"}
 	r.Declined = []dedup.TokenRange{{First: 3, Last: 8}}
+	r.Open = query.OpenTraces{Held: []trace.ID{{1}, {2}}, InBlocks: []trace.ID{{3}}}
+	if q.Locate != nil {
+		r.Located = map[string][]trace.ID{"b4": q.Locate}
+	}
 	stats, partial := eval.Stats{Traces: 1, Spans: 2, Bytes: 3, Reads: 4, Segments: 5, Skipped: 6}, []string{"block b1: gone"}
 	labels := []eval.Attribute{{Key: "k", Value: trace.StringValue([]byte("v"))}}
 	switch {

@@ -76,6 +76,9 @@ func (q *Querier) RunJob(ctx context.Context, job *query.Job) (*query.Response, 
 		return nil, err
 	}
 	defer q.slots.release(job.Tenant)
+	if len(job.Locate) > 0 {
+		return executor.Locate(ctx, job, q.blocks)
+	}
 	g := &merger{ctx: ctx, q: &job.Request}
 	var wg sync.WaitGroup
 	var plan Plan
@@ -109,7 +112,9 @@ func (q *Querier) Busy() bool { return q.slots.usedWithin(250 * time.Millisecond
 func (q *Querier) open(ctx context.Context, job *query.Job, plan *Plan) *executor.Query {
 	local := executor.NewQuery(&job.Request, q.blocks, plan.Local)
 	readsRecent := job.Recent && !slices.ContainsFunc(plan.Replicas, func(r Replica) bool { return r.countsRecentBlocks() })
-	if readsRecent {
+	if readsRecent && len(job.Blocks) == 0 { // other jobs read the old blocks
+		local.OpenRecent(ctx, dedup.UseAll)
+	} else if readsRecent {
 		local.Open(ctx, job.RecentBlocks, dedup.UseAll)
 		local.Open(ctx, without(job.BoundaryBlocks, job.Blocks), dedup.UseToComplete)
 	}

@@ -39,6 +39,11 @@ type Request struct {
 	Waits Waits
 	// Late asks the job for the replicas to set [Response.Late]; nil if no other job reads blocks.
 	Late *LateCheck
+	// Open asks the job for the replicas to set [Response.Open]; nil if no other job can have parts of its traces.
+	Open *OpenCheck
+	// Locate makes a job set [Response.Located] for these ascending traces, instead of evaluating its query. Only
+	// queriers of earlier releases evaluate the query, so it should match nothing.
+	Locate []trace.ID
 	// WholeTraces requires that every trace is evaluated in one place, with all of its spans.
 	WholeTraces bool
 	// BoundaryBlocks lists the blocks just older than RecentBlocks. With WholeTraces, replicas evaluate the traces that lie
@@ -181,6 +186,11 @@ type Response struct {
 	Holds bool
 	// Late covers the start times of the spans that [Request.Late] has asked for.
 	Late []Times
+	// Open answers [Request.Open].
+	Open OpenTraces
+	// Located lists the traces of [Request.Locate] that each block has. It is nil if the querier runs a release that
+	// ignores that field.
+	Located map[string][]trace.ID
 	// FewestCopies is set while some recent spans may have fewer copies than the ring promises, because the
 	// replication factor was lower or zones were ignored. A request to all replicas tolerates fewer failures than this.
 	FewestCopies int
@@ -212,6 +222,7 @@ func (q *Request) Merge(ctx context.Context, sum, part *Response) error {
 	if len(part.Late) > 0 {
 		sum.Late = MergeTimes(sum.Late, part.Late)
 	}
+	sum.Open = OpenTraces{MergeIDs(sum.Open.Held, part.Open.Held), MergeIDs(sum.Open.InBlocks, part.Open.InBlocks)}
 	switch {
 	case q.TraceID != nil:
 		return sum.mergeTrace(part, q.MaxTraceBytes)
@@ -245,7 +256,7 @@ func (r *Response) mergeTrace(part *Response, limit int) error {
 
 // Size estimates the memory of the parts that grow with the data, in bytes.
 func (r *Response) Size() int64 {
-	n := int64(len(r.Trace)) + r.Split.size()
+	n := int64(len(r.Trace)+r.listedIDs()*len(trace.ID{})) + r.Split.size()
 	if r.Search != nil {
 		n += r.Search.Size()
 	}

@@ -63,9 +63,8 @@ func evaluateHosted(ctx context.Context, q *query.Request, held []columnar.Sourc
 		return nil, fmt.Errorf("spans of other partitions: %w", err)
 	}
 	run := executor.NewQuery(q, blocks, append(slices.Clip(held), parts))
-	run.Open(ctx, q.RecentBlocks, dedup.UseAll)
-	run.Open(ctx, q.BoundaryBlocks, dedup.UseToComplete)
 	run.Only(wanted)
+	run.OpenRecent(ctx, dedup.UseAll)
 	return run.Run(ctx, threads)
 }
 

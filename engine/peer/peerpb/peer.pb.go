@@ -301,7 +301,9 @@ type QueryRequest struct {
 	Placement      *Placement            `protobuf:"bytes,22,opt,name=placement,proto3" json:"placement,omitempty"`
 	Late           *LateCheck            `protobuf:"bytes,23,opt,name=late,proto3" json:"late,omitempty"`
 	MayDecline     bool                  `protobuf:"varint,24,opt,name=may_decline,json=mayDecline,proto3" json:"may_decline,omitempty"` // query.Request.MayDecline
-	Ticket         uint64                `protobuf:"fixed64,30,opt,name=ticket,proto3" json:"ticket,omitempty"`                          // a random number that the requests of one query to several replicas share; 0 for none
+	Open           *OpenCheck            `protobuf:"bytes,40,opt,name=open,proto3" json:"open,omitempty"`
+	Locate         []byte                `protobuf:"bytes,41,opt,name=locate,proto3" json:"locate,omitempty"`   // query.Request.Locate, with 16 bytes for each trace
+	Ticket         uint64                `protobuf:"fixed64,30,opt,name=ticket,proto3" json:"ticket,omitempty"` // a random number that the requests of one query to several replicas share; 0 for none
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -521,6 +523,20 @@ func (x *QueryRequest) GetMayDecline() bool {
 	return false
 }
 
+func (x *QueryRequest) GetOpen() *OpenCheck {
+	if x != nil {
+		return x.Open
+	}
+	return nil
+}
+
+func (x *QueryRequest) GetLocate() []byte {
+	if x != nil {
+		return x.Locate
+	}
+	return nil
+}
+
 func (x *QueryRequest) GetTicket() uint64 {
 	if x != nil {
 		return x.Ticket
@@ -623,6 +639,120 @@ func (x *LateCheck) GetInBlocks() *Times {
 	return nil
 }
 
+// OpenCheck is query.OpenCheck. Times are Unix nanoseconds.
+type OpenCheck struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Within        *Times                 `protobuf:"bytes,1,opt,name=within,proto3" json:"within,omitempty"`
+	HeldBefore    int64                  `protobuf:"varint,2,opt,name=held_before,json=heldBefore,proto3" json:"held_before,omitempty"`
+	BlocksBefore  int64                  `protobuf:"varint,3,opt,name=blocks_before,json=blocksBefore,proto3" json:"blocks_before,omitempty"`
+	LeaveOut      bool                   `protobuf:"varint,4,opt,name=leave_out,json=leaveOut,proto3" json:"leave_out,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *OpenCheck) Reset() {
+	*x = OpenCheck{}
+	mi := &file_peer_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *OpenCheck) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*OpenCheck) ProtoMessage() {}
+
+func (x *OpenCheck) ProtoReflect() protoreflect.Message {
+	mi := &file_peer_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use OpenCheck.ProtoReflect.Descriptor instead.
+func (*OpenCheck) Descriptor() ([]byte, []int) {
+	return file_peer_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *OpenCheck) GetWithin() *Times {
+	if x != nil {
+		return x.Within
+	}
+	return nil
+}
+
+func (x *OpenCheck) GetHeldBefore() int64 {
+	if x != nil {
+		return x.HeldBefore
+	}
+	return 0
+}
+
+func (x *OpenCheck) GetBlocksBefore() int64 {
+	if x != nil {
+		return x.BlocksBefore
+	}
+	return 0
+}
+
+func (x *OpenCheck) GetLeaveOut() bool {
+	if x != nil {
+		return x.LeaveOut
+	}
+	return false
+}
+
+// Located is query.Response.Located.
+type Located struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Blocks        map[string][]byte      `protobuf:"bytes,1,rep,name=blocks,proto3" json:"blocks,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"` // ascending trace ids, with 16 bytes for each
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Located) Reset() {
+	*x = Located{}
+	mi := &file_peer_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Located) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Located) ProtoMessage() {}
+
+func (x *Located) ProtoReflect() protoreflect.Message {
+	mi := &file_peer_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Located.ProtoReflect.Descriptor instead.
+func (*Located) Descriptor() ([]byte, []int) {
+	return file_peer_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *Located) GetBlocks() map[string][]byte {
+	if x != nil {
+		return x.Blocks
+	}
+	return nil
+}
+
 type Times struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Start         int64                  `protobuf:"varint,1,opt,name=start,proto3" json:"start,omitempty"`
@@ -633,7 +763,7 @@ type Times struct {
 
 func (x *Times) Reset() {
 	*x = Times{}
-	mi := &file_peer_proto_msgTypes[5]
+	mi := &file_peer_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -645,7 +775,7 @@ func (x *Times) String() string {
 func (*Times) ProtoMessage() {}
 
 func (x *Times) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[5]
+	mi := &file_peer_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -658,7 +788,7 @@ func (x *Times) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Times.ProtoReflect.Descriptor instead.
 func (*Times) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{5}
+	return file_peer_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Times) GetStart() int64 {
@@ -684,7 +814,7 @@ type BlockList struct {
 
 func (x *BlockList) Reset() {
 	*x = BlockList{}
-	mi := &file_peer_proto_msgTypes[6]
+	mi := &file_peer_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -696,7 +826,7 @@ func (x *BlockList) String() string {
 func (*BlockList) ProtoMessage() {}
 
 func (x *BlockList) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[6]
+	mi := &file_peer_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -709,7 +839,7 @@ func (x *BlockList) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BlockList.ProtoReflect.Descriptor instead.
 func (*BlockList) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{6}
+	return file_peer_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *BlockList) GetIds() []string {
@@ -734,7 +864,7 @@ type Split struct {
 
 func (x *Split) Reset() {
 	*x = Split{}
-	mi := &file_peer_proto_msgTypes[7]
+	mi := &file_peer_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -746,7 +876,7 @@ func (x *Split) String() string {
 func (*Split) ProtoMessage() {}
 
 func (x *Split) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[7]
+	mi := &file_peer_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -759,7 +889,7 @@ func (x *Split) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Split.ProtoReflect.Descriptor instead.
 func (*Split) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{7}
+	return file_peer_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Split) GetStep() uint32 {
@@ -809,7 +939,7 @@ type SplitReport struct {
 
 func (x *SplitReport) Reset() {
 	*x = SplitReport{}
-	mi := &file_peer_proto_msgTypes[8]
+	mi := &file_peer_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -821,7 +951,7 @@ func (x *SplitReport) String() string {
 func (*SplitReport) ProtoMessage() {}
 
 func (x *SplitReport) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[8]
+	mi := &file_peer_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -834,7 +964,7 @@ func (x *SplitReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SplitReport.ProtoReflect.Descriptor instead.
 func (*SplitReport) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{8}
+	return file_peer_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *SplitReport) GetStrays() []byte {
@@ -870,7 +1000,7 @@ type JobRequest struct {
 
 func (x *JobRequest) Reset() {
 	*x = JobRequest{}
-	mi := &file_peer_proto_msgTypes[9]
+	mi := &file_peer_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -882,7 +1012,7 @@ func (x *JobRequest) String() string {
 func (*JobRequest) ProtoMessage() {}
 
 func (x *JobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[9]
+	mi := &file_peer_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -895,7 +1025,7 @@ func (x *JobRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JobRequest.ProtoReflect.Descriptor instead.
 func (*JobRequest) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{9}
+	return file_peer_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *JobRequest) GetRequest() *QueryRequest {
@@ -946,7 +1076,7 @@ type SearchQuery struct {
 
 func (x *SearchQuery) Reset() {
 	*x = SearchQuery{}
-	mi := &file_peer_proto_msgTypes[10]
+	mi := &file_peer_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -958,7 +1088,7 @@ func (x *SearchQuery) String() string {
 func (*SearchQuery) ProtoMessage() {}
 
 func (x *SearchQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[10]
+	mi := &file_peer_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -971,7 +1101,7 @@ func (x *SearchQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SearchQuery.ProtoReflect.Descriptor instead.
 func (*SearchQuery) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{10}
+	return file_peer_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *SearchQuery) GetQuery() string {
@@ -1069,7 +1199,7 @@ type Position struct {
 
 func (x *Position) Reset() {
 	*x = Position{}
-	mi := &file_peer_proto_msgTypes[11]
+	mi := &file_peer_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1081,7 +1211,7 @@ func (x *Position) String() string {
 func (*Position) ProtoMessage() {}
 
 func (x *Position) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[11]
+	mi := &file_peer_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1094,7 +1224,7 @@ func (x *Position) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Position.ProtoReflect.Descriptor instead.
 func (*Position) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{11}
+	return file_peer_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Position) GetKey() int64 {
@@ -1132,7 +1262,7 @@ type MetricsQuery struct {
 
 func (x *MetricsQuery) Reset() {
 	*x = MetricsQuery{}
-	mi := &file_peer_proto_msgTypes[12]
+	mi := &file_peer_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1144,7 +1274,7 @@ func (x *MetricsQuery) String() string {
 func (*MetricsQuery) ProtoMessage() {}
 
 func (x *MetricsQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[12]
+	mi := &file_peer_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1157,7 +1287,7 @@ func (x *MetricsQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MetricsQuery.ProtoReflect.Descriptor instead.
 func (*MetricsQuery) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{12}
+	return file_peer_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *MetricsQuery) GetQuery() string {
@@ -1265,7 +1395,7 @@ type Tally struct {
 
 func (x *Tally) Reset() {
 	*x = Tally{}
-	mi := &file_peer_proto_msgTypes[13]
+	mi := &file_peer_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1277,7 +1407,7 @@ func (x *Tally) String() string {
 func (*Tally) ProtoMessage() {}
 
 func (x *Tally) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[13]
+	mi := &file_peer_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1290,7 +1420,7 @@ func (x *Tally) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Tally.ProtoReflect.Descriptor instead.
 func (*Tally) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{13}
+	return file_peer_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Tally) GetSide() string {
@@ -1344,7 +1474,7 @@ type TagsQuery struct {
 
 func (x *TagsQuery) Reset() {
 	*x = TagsQuery{}
-	mi := &file_peer_proto_msgTypes[14]
+	mi := &file_peer_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1356,7 +1486,7 @@ func (x *TagsQuery) String() string {
 func (*TagsQuery) ProtoMessage() {}
 
 func (x *TagsQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[14]
+	mi := &file_peer_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1369,7 +1499,7 @@ func (x *TagsQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagsQuery.ProtoReflect.Descriptor instead.
 func (*TagsQuery) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{14}
+	return file_peer_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *TagsQuery) GetScope() uint32 {
@@ -1444,7 +1574,7 @@ type TagValuesQuery struct {
 
 func (x *TagValuesQuery) Reset() {
 	*x = TagValuesQuery{}
-	mi := &file_peer_proto_msgTypes[15]
+	mi := &file_peer_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1456,7 +1586,7 @@ func (x *TagValuesQuery) String() string {
 func (*TagValuesQuery) ProtoMessage() {}
 
 func (x *TagValuesQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[15]
+	mi := &file_peer_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1469,7 +1599,7 @@ func (x *TagValuesQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagValuesQuery.ProtoReflect.Descriptor instead.
 func (*TagValuesQuery) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{15}
+	return file_peer_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *TagValuesQuery) GetTag() string {
@@ -1540,7 +1670,7 @@ type TagTraces struct {
 
 func (x *TagTraces) Reset() {
 	*x = TagTraces{}
-	mi := &file_peer_proto_msgTypes[16]
+	mi := &file_peer_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1552,7 +1682,7 @@ func (x *TagTraces) String() string {
 func (*TagTraces) ProtoMessage() {}
 
 func (x *TagTraces) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[16]
+	mi := &file_peer_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1565,7 +1695,7 @@ func (x *TagTraces) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagTraces.ProtoReflect.Descriptor instead.
 func (*TagTraces) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{16}
+	return file_peer_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *TagTraces) GetTokens() *TokenRanges {
@@ -1599,7 +1729,7 @@ type TokenRanges struct {
 
 func (x *TokenRanges) Reset() {
 	*x = TokenRanges{}
-	mi := &file_peer_proto_msgTypes[17]
+	mi := &file_peer_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1611,7 +1741,7 @@ func (x *TokenRanges) String() string {
 func (*TokenRanges) ProtoMessage() {}
 
 func (x *TokenRanges) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[17]
+	mi := &file_peer_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1624,7 +1754,7 @@ func (x *TokenRanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TokenRanges.ProtoReflect.Descriptor instead.
 func (*TokenRanges) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{17}
+	return file_peer_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *TokenRanges) GetFirst() []uint32 {
@@ -1651,7 +1781,7 @@ type IDRanges struct {
 
 func (x *IDRanges) Reset() {
 	*x = IDRanges{}
-	mi := &file_peer_proto_msgTypes[18]
+	mi := &file_peer_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1663,7 +1793,7 @@ func (x *IDRanges) String() string {
 func (*IDRanges) ProtoMessage() {}
 
 func (x *IDRanges) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[18]
+	mi := &file_peer_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1676,7 +1806,7 @@ func (x *IDRanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IDRanges.ProtoReflect.Descriptor instead.
 func (*IDRanges) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{18}
+	return file_peer_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *IDRanges) GetFirst() [][]byte {
@@ -1713,13 +1843,17 @@ type QueryResponse struct {
 	SoleHolders     []string     `protobuf:"bytes,30,rep,name=sole_holders,json=soleHolders,proto3" json:"sole_holders,omitempty"`     // query.Response.SoleHolders
 	Late            []*Times     `protobuf:"bytes,14,rep,name=late,proto3" json:"late,omitempty"`                                      // query.Response.Late
 	Declined        *TokenRanges `protobuf:"bytes,15,opt,name=declined,proto3" json:"declined,omitempty"`                              // query.Response.Declined
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
+	// query.Response.Open, with 16 bytes for each trace.
+	OpenHeld      []byte   `protobuf:"bytes,40,opt,name=open_held,json=openHeld,proto3" json:"open_held,omitempty"`
+	OpenInBlocks  []byte   `protobuf:"bytes,41,opt,name=open_in_blocks,json=openInBlocks,proto3" json:"open_in_blocks,omitempty"`
+	Located       *Located `protobuf:"bytes,42,opt,name=located,proto3" json:"located,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *QueryResponse) Reset() {
 	*x = QueryResponse{}
-	mi := &file_peer_proto_msgTypes[19]
+	mi := &file_peer_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1731,7 +1865,7 @@ func (x *QueryResponse) String() string {
 func (*QueryResponse) ProtoMessage() {}
 
 func (x *QueryResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[19]
+	mi := &file_peer_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1744,7 +1878,7 @@ func (x *QueryResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueryResponse.ProtoReflect.Descriptor instead.
 func (*QueryResponse) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{19}
+	return file_peer_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *QueryResponse) GetResult() []byte {
@@ -1852,6 +1986,27 @@ func (x *QueryResponse) GetDeclined() *TokenRanges {
 	return nil
 }
 
+func (x *QueryResponse) GetOpenHeld() []byte {
+	if x != nil {
+		return x.OpenHeld
+	}
+	return nil
+}
+
+func (x *QueryResponse) GetOpenInBlocks() []byte {
+	if x != nil {
+		return x.OpenInBlocks
+	}
+	return nil
+}
+
+func (x *QueryResponse) GetLocated() *Located {
+	if x != nil {
+		return x.Located
+	}
+	return nil
+}
+
 // Gap adds to a text in "missing" or "partial". Older nodes send and read only the texts.
 type Gap struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1864,7 +2019,7 @@ type Gap struct {
 
 func (x *Gap) Reset() {
 	*x = Gap{}
-	mi := &file_peer_proto_msgTypes[20]
+	mi := &file_peer_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1876,7 +2031,7 @@ func (x *Gap) String() string {
 func (*Gap) ProtoMessage() {}
 
 func (x *Gap) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[20]
+	mi := &file_peer_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1889,7 +2044,7 @@ func (x *Gap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Gap.ProtoReflect.Descriptor instead.
 func (*Gap) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{20}
+	return file_peer_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Gap) GetCode() uint32 {
@@ -1927,7 +2082,7 @@ type Stats struct {
 
 func (x *Stats) Reset() {
 	*x = Stats{}
-	mi := &file_peer_proto_msgTypes[21]
+	mi := &file_peer_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1939,7 +2094,7 @@ func (x *Stats) String() string {
 func (*Stats) ProtoMessage() {}
 
 func (x *Stats) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[21]
+	mi := &file_peer_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1952,7 +2107,7 @@ func (x *Stats) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Stats.ProtoReflect.Descriptor instead.
 func (*Stats) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{21}
+	return file_peer_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Stats) GetTraces() int64 {
@@ -2010,7 +2165,7 @@ type Attribute struct {
 
 func (x *Attribute) Reset() {
 	*x = Attribute{}
-	mi := &file_peer_proto_msgTypes[22]
+	mi := &file_peer_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2022,7 +2177,7 @@ func (x *Attribute) String() string {
 func (*Attribute) ProtoMessage() {}
 
 func (x *Attribute) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[22]
+	mi := &file_peer_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2035,7 +2190,7 @@ func (x *Attribute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Attribute.ProtoReflect.Descriptor instead.
 func (*Attribute) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{22}
+	return file_peer_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Attribute) GetKey() []byte {
@@ -2078,7 +2233,7 @@ type SearchResult struct {
 
 func (x *SearchResult) Reset() {
 	*x = SearchResult{}
-	mi := &file_peer_proto_msgTypes[23]
+	mi := &file_peer_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2090,7 +2245,7 @@ func (x *SearchResult) String() string {
 func (*SearchResult) ProtoMessage() {}
 
 func (x *SearchResult) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[23]
+	mi := &file_peer_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2103,7 +2258,7 @@ func (x *SearchResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SearchResult.ProtoReflect.Descriptor instead.
 func (*SearchResult) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{23}
+	return file_peer_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *SearchResult) GetTraces() []*TraceResult {
@@ -2150,7 +2305,7 @@ type TraceResult struct {
 
 func (x *TraceResult) Reset() {
 	*x = TraceResult{}
-	mi := &file_peer_proto_msgTypes[24]
+	mi := &file_peer_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2162,7 +2317,7 @@ func (x *TraceResult) String() string {
 func (*TraceResult) ProtoMessage() {}
 
 func (x *TraceResult) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[24]
+	mi := &file_peer_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2175,7 +2330,7 @@ func (x *TraceResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TraceResult.ProtoReflect.Descriptor instead.
 func (*TraceResult) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{24}
+	return file_peer_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *TraceResult) GetId() []byte {
@@ -2247,7 +2402,7 @@ type SpanSet struct {
 
 func (x *SpanSet) Reset() {
 	*x = SpanSet{}
-	mi := &file_peer_proto_msgTypes[25]
+	mi := &file_peer_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2259,7 +2414,7 @@ func (x *SpanSet) String() string {
 func (*SpanSet) ProtoMessage() {}
 
 func (x *SpanSet) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[25]
+	mi := &file_peer_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2272,7 +2427,7 @@ func (x *SpanSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SpanSet.ProtoReflect.Descriptor instead.
 func (*SpanSet) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{25}
+	return file_peer_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *SpanSet) GetMatched() int64 {
@@ -2323,7 +2478,7 @@ type SpanResult struct {
 
 func (x *SpanResult) Reset() {
 	*x = SpanResult{}
-	mi := &file_peer_proto_msgTypes[26]
+	mi := &file_peer_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2335,7 +2490,7 @@ func (x *SpanResult) String() string {
 func (*SpanResult) ProtoMessage() {}
 
 func (x *SpanResult) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[26]
+	mi := &file_peer_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2348,7 +2503,7 @@ func (x *SpanResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SpanResult.ProtoReflect.Descriptor instead.
 func (*SpanResult) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{26}
+	return file_peer_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *SpanResult) GetId() uint64 {
@@ -2399,7 +2554,7 @@ type ServiceStats struct {
 
 func (x *ServiceStats) Reset() {
 	*x = ServiceStats{}
-	mi := &file_peer_proto_msgTypes[27]
+	mi := &file_peer_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2411,7 +2566,7 @@ func (x *ServiceStats) String() string {
 func (*ServiceStats) ProtoMessage() {}
 
 func (x *ServiceStats) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[27]
+	mi := &file_peer_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2424,7 +2579,7 @@ func (x *ServiceStats) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServiceStats.ProtoReflect.Descriptor instead.
 func (*ServiceStats) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{27}
+	return file_peer_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *ServiceStats) GetName() []byte {
@@ -2478,7 +2633,7 @@ type MetricsResult struct {
 
 func (x *MetricsResult) Reset() {
 	*x = MetricsResult{}
-	mi := &file_peer_proto_msgTypes[28]
+	mi := &file_peer_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2490,7 +2645,7 @@ func (x *MetricsResult) String() string {
 func (*MetricsResult) ProtoMessage() {}
 
 func (x *MetricsResult) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[28]
+	mi := &file_peer_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2503,7 +2658,7 @@ func (x *MetricsResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MetricsResult.ProtoReflect.Descriptor instead.
 func (*MetricsResult) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{28}
+	return file_peer_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *MetricsResult) GetStart() int64 {
@@ -2580,7 +2735,7 @@ type Series struct {
 
 func (x *Series) Reset() {
 	*x = Series{}
-	mi := &file_peer_proto_msgTypes[29]
+	mi := &file_peer_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2592,7 +2747,7 @@ func (x *Series) String() string {
 func (*Series) ProtoMessage() {}
 
 func (x *Series) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[29]
+	mi := &file_peer_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2605,7 +2760,7 @@ func (x *Series) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Series.ProtoReflect.Descriptor instead.
 func (*Series) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{29}
+	return file_peer_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Series) GetLabels() []*Attribute {
@@ -2676,7 +2831,7 @@ type Exemplar struct {
 
 func (x *Exemplar) Reset() {
 	*x = Exemplar{}
-	mi := &file_peer_proto_msgTypes[30]
+	mi := &file_peer_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2688,7 +2843,7 @@ func (x *Exemplar) String() string {
 func (*Exemplar) ProtoMessage() {}
 
 func (x *Exemplar) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[30]
+	mi := &file_peer_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2701,7 +2856,7 @@ func (x *Exemplar) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Exemplar.ProtoReflect.Descriptor instead.
 func (*Exemplar) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{30}
+	return file_peer_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Exemplar) GetLabels() []*Attribute {
@@ -2747,7 +2902,7 @@ type TagsResult struct {
 
 func (x *TagsResult) Reset() {
 	*x = TagsResult{}
-	mi := &file_peer_proto_msgTypes[31]
+	mi := &file_peer_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2759,7 +2914,7 @@ func (x *TagsResult) String() string {
 func (*TagsResult) ProtoMessage() {}
 
 func (x *TagsResult) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[31]
+	mi := &file_peer_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2772,7 +2927,7 @@ func (x *TagsResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagsResult.ProtoReflect.Descriptor instead.
 func (*TagsResult) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{31}
+	return file_peer_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *TagsResult) GetScopes() []*ScopeTags {
@@ -2834,7 +2989,7 @@ type ScopeTags struct {
 
 func (x *ScopeTags) Reset() {
 	*x = ScopeTags{}
-	mi := &file_peer_proto_msgTypes[32]
+	mi := &file_peer_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2846,7 +3001,7 @@ func (x *ScopeTags) String() string {
 func (*ScopeTags) ProtoMessage() {}
 
 func (x *ScopeTags) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[32]
+	mi := &file_peer_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2859,7 +3014,7 @@ func (x *ScopeTags) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScopeTags.ProtoReflect.Descriptor instead.
 func (*ScopeTags) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{32}
+	return file_peer_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *ScopeTags) GetScope() uint32 {
@@ -2892,7 +3047,7 @@ type TagValuesResult struct {
 
 func (x *TagValuesResult) Reset() {
 	*x = TagValuesResult{}
-	mi := &file_peer_proto_msgTypes[33]
+	mi := &file_peer_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2904,7 +3059,7 @@ func (x *TagValuesResult) String() string {
 func (*TagValuesResult) ProtoMessage() {}
 
 func (x *TagValuesResult) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[33]
+	mi := &file_peer_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2917,7 +3072,7 @@ func (x *TagValuesResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagValuesResult.ProtoReflect.Descriptor instead.
 func (*TagValuesResult) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{33}
+	return file_peer_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *TagValuesResult) GetValues() []*TagValue {
@@ -2987,7 +3142,7 @@ type TagValue struct {
 
 func (x *TagValue) Reset() {
 	*x = TagValue{}
-	mi := &file_peer_proto_msgTypes[34]
+	mi := &file_peer_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2999,7 +3154,7 @@ func (x *TagValue) String() string {
 func (*TagValue) ProtoMessage() {}
 
 func (x *TagValue) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[34]
+	mi := &file_peer_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3012,7 +3167,7 @@ func (x *TagValue) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagValue.ProtoReflect.Descriptor instead.
 func (*TagValue) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{34}
+	return file_peer_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *TagValue) GetType() uint32 {
@@ -3050,7 +3205,7 @@ type MetricsResult_Function struct {
 
 func (x *MetricsResult_Function) Reset() {
 	*x = MetricsResult_Function{}
-	mi := &file_peer_proto_msgTypes[36]
+	mi := &file_peer_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3062,7 +3217,7 @@ func (x *MetricsResult_Function) String() string {
 func (*MetricsResult_Function) ProtoMessage() {}
 
 func (x *MetricsResult_Function) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[36]
+	mi := &file_peer_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3075,7 +3230,7 @@ func (x *MetricsResult_Function) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MetricsResult_Function.ProtoReflect.Descriptor instead.
 func (*MetricsResult_Function) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{28, 0}
+	return file_peer_proto_rawDescGZIP(), []int{30, 0}
 }
 
 func (x *MetricsResult_Function) GetFunction() uint32 {
@@ -3134,7 +3289,7 @@ const file_peer_proto_rawDesc = "" +
 	"\n" +
 	"shard_size\x18\x04 \x01(\x03R\tshardSize\x12\x1a\n" +
 	"\breceives\x18\x05 \x01(\bR\breceives\"\x0e\n" +
-	"\fPushResponse\"\xc3\b\n" +
+	"\fPushResponse\"\x8b\t\n" +
 	"\fQueryRequest\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12)\n" +
 	"\x04role\x18\x02 \x01(\x0e2\x15.ringctl.peer.v1.RoleR\x04role\x12\x16\n" +
@@ -3163,7 +3318,9 @@ const file_peer_proto_rawDesc = "" +
 	"\tplacement\x18\x16 \x01(\v2\x1a.ringctl.peer.v1.PlacementR\tplacement\x12.\n" +
 	"\x04late\x18\x17 \x01(\v2\x1a.ringctl.peer.v1.LateCheckR\x04late\x12\x1f\n" +
 	"\vmay_decline\x18\x18 \x01(\bR\n" +
-	"mayDecline\x12\x16\n" +
+	"mayDecline\x12.\n" +
+	"\x04open\x18( \x01(\v2\x1a.ringctl.peer.v1.OpenCheckR\x04open\x12\x16\n" +
+	"\x06locate\x18) \x01(\fR\x06locate\x12\x16\n" +
 	"\x06ticket\x18\x1e \x01(\x06R\x06ticket\x1aU\n" +
 	"\vInputsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x120\n" +
@@ -3172,7 +3329,18 @@ const file_peer_proto_rawDesc = "" +
 	"\tLateCheck\x12*\n" +
 	"\x04held\x18\x01 \x01(\v2\x16.ringctl.peer.v1.TimesR\x04held\x12\x16\n" +
 	"\x06blocks\x18\x02 \x03(\tR\x06blocks\x123\n" +
-	"\tin_blocks\x18\x03 \x01(\v2\x16.ringctl.peer.v1.TimesR\binBlocks\"/\n" +
+	"\tin_blocks\x18\x03 \x01(\v2\x16.ringctl.peer.v1.TimesR\binBlocks\"\x9e\x01\n" +
+	"\tOpenCheck\x12.\n" +
+	"\x06within\x18\x01 \x01(\v2\x16.ringctl.peer.v1.TimesR\x06within\x12\x1f\n" +
+	"\vheld_before\x18\x02 \x01(\x03R\n" +
+	"heldBefore\x12#\n" +
+	"\rblocks_before\x18\x03 \x01(\x03R\fblocksBefore\x12\x1b\n" +
+	"\tleave_out\x18\x04 \x01(\bR\bleaveOut\"\x82\x01\n" +
+	"\aLocated\x12<\n" +
+	"\x06blocks\x18\x01 \x03(\v2$.ringctl.peer.v1.Located.BlocksEntryR\x06blocks\x1a9\n" +
+	"\vBlocksEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\fR\x05value:\x028\x01\"/\n" +
 	"\x05Times\x12\x14\n" +
 	"\x05start\x18\x01 \x01(\x03R\x05start\x12\x10\n" +
 	"\x03end\x18\x02 \x01(\x03R\x03end\"\x1d\n" +
@@ -3260,7 +3428,7 @@ const file_peer_proto_rawDesc = "" +
 	"\x04last\x18\x02 \x03(\rR\x04last\"4\n" +
 	"\bIDRanges\x12\x14\n" +
 	"\x05first\x18\x01 \x03(\fR\x05first\x12\x12\n" +
-	"\x04last\x18\x02 \x03(\fR\x04last\"\xca\x04\n" +
+	"\x04last\x18\x02 \x03(\fR\x04last\"\xc1\x05\n" +
 	"\rQueryResponse\x12\x16\n" +
 	"\x06result\x18\x01 \x01(\fR\x06result\x12\x18\n" +
 	"\amissing\x18\x02 \x03(\tR\amissing\x12\x1e\n" +
@@ -3280,7 +3448,10 @@ const file_peer_proto_rawDesc = "" +
 	"\rfewest_copies\x18\r \x01(\rR\ffewestCopies\x12!\n" +
 	"\fsole_holders\x18\x1e \x03(\tR\vsoleHolders\x12*\n" +
 	"\x04late\x18\x0e \x03(\v2\x16.ringctl.peer.v1.TimesR\x04late\x128\n" +
-	"\bdeclined\x18\x0f \x01(\v2\x1c.ringctl.peer.v1.TokenRangesR\bdeclinedJ\x04\b\x03\x10\x04\"C\n" +
+	"\bdeclined\x18\x0f \x01(\v2\x1c.ringctl.peer.v1.TokenRangesR\bdeclined\x12\x1b\n" +
+	"\topen_held\x18( \x01(\fR\bopenHeld\x12$\n" +
+	"\x0eopen_in_blocks\x18) \x01(\fR\fopenInBlocks\x122\n" +
+	"\alocated\x18* \x01(\v2\x18.ringctl.peer.v1.LocatedR\alocatedJ\x04\b\x03\x10\x04\"C\n" +
 	"\x03Gap\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\rR\x04code\x12\x12\n" +
 	"\x04text\x18\x02 \x01(\rR\x04text\x12\x14\n" +
@@ -3412,7 +3583,7 @@ func file_peer_proto_rawDescGZIP() []byte {
 }
 
 var file_peer_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_peer_proto_msgTypes = make([]protoimpl.MessageInfo, 37)
+var file_peer_proto_msgTypes = make([]protoimpl.MessageInfo, 40)
 var file_peer_proto_goTypes = []any{
 	(Role)(0),                      // 0: ringctl.peer.v1.Role
 	(*PushRequest)(nil),            // 1: ringctl.peer.v1.PushRequest
@@ -3420,107 +3591,114 @@ var file_peer_proto_goTypes = []any{
 	(*PushResponse)(nil),           // 3: ringctl.peer.v1.PushResponse
 	(*QueryRequest)(nil),           // 4: ringctl.peer.v1.QueryRequest
 	(*LateCheck)(nil),              // 5: ringctl.peer.v1.LateCheck
-	(*Times)(nil),                  // 6: ringctl.peer.v1.Times
-	(*BlockList)(nil),              // 7: ringctl.peer.v1.BlockList
-	(*Split)(nil),                  // 8: ringctl.peer.v1.Split
-	(*SplitReport)(nil),            // 9: ringctl.peer.v1.SplitReport
-	(*JobRequest)(nil),             // 10: ringctl.peer.v1.JobRequest
-	(*SearchQuery)(nil),            // 11: ringctl.peer.v1.SearchQuery
-	(*Position)(nil),               // 12: ringctl.peer.v1.Position
-	(*MetricsQuery)(nil),           // 13: ringctl.peer.v1.MetricsQuery
-	(*Tally)(nil),                  // 14: ringctl.peer.v1.Tally
-	(*TagsQuery)(nil),              // 15: ringctl.peer.v1.TagsQuery
-	(*TagValuesQuery)(nil),         // 16: ringctl.peer.v1.TagValuesQuery
-	(*TagTraces)(nil),              // 17: ringctl.peer.v1.TagTraces
-	(*TokenRanges)(nil),            // 18: ringctl.peer.v1.TokenRanges
-	(*IDRanges)(nil),               // 19: ringctl.peer.v1.IDRanges
-	(*QueryResponse)(nil),          // 20: ringctl.peer.v1.QueryResponse
-	(*Gap)(nil),                    // 21: ringctl.peer.v1.Gap
-	(*Stats)(nil),                  // 22: ringctl.peer.v1.Stats
-	(*Attribute)(nil),              // 23: ringctl.peer.v1.Attribute
-	(*SearchResult)(nil),           // 24: ringctl.peer.v1.SearchResult
-	(*TraceResult)(nil),            // 25: ringctl.peer.v1.TraceResult
-	(*SpanSet)(nil),                // 26: ringctl.peer.v1.SpanSet
-	(*SpanResult)(nil),             // 27: ringctl.peer.v1.SpanResult
-	(*ServiceStats)(nil),           // 28: ringctl.peer.v1.ServiceStats
-	(*MetricsResult)(nil),          // 29: ringctl.peer.v1.MetricsResult
-	(*Series)(nil),                 // 30: ringctl.peer.v1.Series
-	(*Exemplar)(nil),               // 31: ringctl.peer.v1.Exemplar
-	(*TagsResult)(nil),             // 32: ringctl.peer.v1.TagsResult
-	(*ScopeTags)(nil),              // 33: ringctl.peer.v1.ScopeTags
-	(*TagValuesResult)(nil),        // 34: ringctl.peer.v1.TagValuesResult
-	(*TagValue)(nil),               // 35: ringctl.peer.v1.TagValue
-	nil,                            // 36: ringctl.peer.v1.QueryRequest.InputsEntry
-	(*MetricsResult_Function)(nil), // 37: ringctl.peer.v1.MetricsResult.Function
+	(*OpenCheck)(nil),              // 6: ringctl.peer.v1.OpenCheck
+	(*Located)(nil),                // 7: ringctl.peer.v1.Located
+	(*Times)(nil),                  // 8: ringctl.peer.v1.Times
+	(*BlockList)(nil),              // 9: ringctl.peer.v1.BlockList
+	(*Split)(nil),                  // 10: ringctl.peer.v1.Split
+	(*SplitReport)(nil),            // 11: ringctl.peer.v1.SplitReport
+	(*JobRequest)(nil),             // 12: ringctl.peer.v1.JobRequest
+	(*SearchQuery)(nil),            // 13: ringctl.peer.v1.SearchQuery
+	(*Position)(nil),               // 14: ringctl.peer.v1.Position
+	(*MetricsQuery)(nil),           // 15: ringctl.peer.v1.MetricsQuery
+	(*Tally)(nil),                  // 16: ringctl.peer.v1.Tally
+	(*TagsQuery)(nil),              // 17: ringctl.peer.v1.TagsQuery
+	(*TagValuesQuery)(nil),         // 18: ringctl.peer.v1.TagValuesQuery
+	(*TagTraces)(nil),              // 19: ringctl.peer.v1.TagTraces
+	(*TokenRanges)(nil),            // 20: ringctl.peer.v1.TokenRanges
+	(*IDRanges)(nil),               // 21: ringctl.peer.v1.IDRanges
+	(*QueryResponse)(nil),          // 22: ringctl.peer.v1.QueryResponse
+	(*Gap)(nil),                    // 23: ringctl.peer.v1.Gap
+	(*Stats)(nil),                  // 24: ringctl.peer.v1.Stats
+	(*Attribute)(nil),              // 25: ringctl.peer.v1.Attribute
+	(*SearchResult)(nil),           // 26: ringctl.peer.v1.SearchResult
+	(*TraceResult)(nil),            // 27: ringctl.peer.v1.TraceResult
+	(*SpanSet)(nil),                // 28: ringctl.peer.v1.SpanSet
+	(*SpanResult)(nil),             // 29: ringctl.peer.v1.SpanResult
+	(*ServiceStats)(nil),           // 30: ringctl.peer.v1.ServiceStats
+	(*MetricsResult)(nil),          // 31: ringctl.peer.v1.MetricsResult
+	(*Series)(nil),                 // 32: ringctl.peer.v1.Series
+	(*Exemplar)(nil),               // 33: ringctl.peer.v1.Exemplar
+	(*TagsResult)(nil),             // 34: ringctl.peer.v1.TagsResult
+	(*ScopeTags)(nil),              // 35: ringctl.peer.v1.ScopeTags
+	(*TagValuesResult)(nil),        // 36: ringctl.peer.v1.TagValuesResult
+	(*TagValue)(nil),               // 37: ringctl.peer.v1.TagValue
+	nil,                            // 38: ringctl.peer.v1.QueryRequest.InputsEntry
+	nil,                            // 39: ringctl.peer.v1.Located.BlocksEntry
+	(*MetricsResult_Function)(nil), // 40: ringctl.peer.v1.MetricsResult.Function
 }
 var file_peer_proto_depIdxs = []int32{
 	0,  // 0: ringctl.peer.v1.PushRequest.role:type_name -> ringctl.peer.v1.Role
 	2,  // 1: ringctl.peer.v1.PushRequest.placement:type_name -> ringctl.peer.v1.Placement
 	0,  // 2: ringctl.peer.v1.QueryRequest.role:type_name -> ringctl.peer.v1.Role
-	11, // 3: ringctl.peer.v1.QueryRequest.search:type_name -> ringctl.peer.v1.SearchQuery
-	13, // 4: ringctl.peer.v1.QueryRequest.metrics:type_name -> ringctl.peer.v1.MetricsQuery
-	15, // 5: ringctl.peer.v1.QueryRequest.tags:type_name -> ringctl.peer.v1.TagsQuery
-	16, // 6: ringctl.peer.v1.QueryRequest.tag_values:type_name -> ringctl.peer.v1.TagValuesQuery
-	8,  // 7: ringctl.peer.v1.QueryRequest.split:type_name -> ringctl.peer.v1.Split
-	36, // 8: ringctl.peer.v1.QueryRequest.inputs:type_name -> ringctl.peer.v1.QueryRequest.InputsEntry
+	13, // 3: ringctl.peer.v1.QueryRequest.search:type_name -> ringctl.peer.v1.SearchQuery
+	15, // 4: ringctl.peer.v1.QueryRequest.metrics:type_name -> ringctl.peer.v1.MetricsQuery
+	17, // 5: ringctl.peer.v1.QueryRequest.tags:type_name -> ringctl.peer.v1.TagsQuery
+	18, // 6: ringctl.peer.v1.QueryRequest.tag_values:type_name -> ringctl.peer.v1.TagValuesQuery
+	10, // 7: ringctl.peer.v1.QueryRequest.split:type_name -> ringctl.peer.v1.Split
+	38, // 8: ringctl.peer.v1.QueryRequest.inputs:type_name -> ringctl.peer.v1.QueryRequest.InputsEntry
 	2,  // 9: ringctl.peer.v1.QueryRequest.placement:type_name -> ringctl.peer.v1.Placement
 	5,  // 10: ringctl.peer.v1.QueryRequest.late:type_name -> ringctl.peer.v1.LateCheck
-	6,  // 11: ringctl.peer.v1.LateCheck.held:type_name -> ringctl.peer.v1.Times
-	6,  // 12: ringctl.peer.v1.LateCheck.in_blocks:type_name -> ringctl.peer.v1.Times
-	18, // 13: ringctl.peer.v1.Split.share:type_name -> ringctl.peer.v1.TokenRanges
-	4,  // 14: ringctl.peer.v1.JobRequest.request:type_name -> ringctl.peer.v1.QueryRequest
-	18, // 15: ringctl.peer.v1.SearchQuery.tokens:type_name -> ringctl.peer.v1.TokenRanges
-	19, // 16: ringctl.peer.v1.SearchQuery.ids:type_name -> ringctl.peer.v1.IDRanges
-	18, // 17: ringctl.peer.v1.SearchQuery.recent_block_tokens:type_name -> ringctl.peer.v1.TokenRanges
-	12, // 18: ringctl.peer.v1.SearchQuery.after:type_name -> ringctl.peer.v1.Position
-	18, // 19: ringctl.peer.v1.MetricsQuery.tokens:type_name -> ringctl.peer.v1.TokenRanges
-	19, // 20: ringctl.peer.v1.MetricsQuery.ids:type_name -> ringctl.peer.v1.IDRanges
-	18, // 21: ringctl.peer.v1.MetricsQuery.recent_block_tokens:type_name -> ringctl.peer.v1.TokenRanges
-	14, // 22: ringctl.peer.v1.MetricsQuery.recount:type_name -> ringctl.peer.v1.Tally
-	17, // 23: ringctl.peer.v1.TagsQuery.traces:type_name -> ringctl.peer.v1.TagTraces
-	17, // 24: ringctl.peer.v1.TagValuesQuery.traces:type_name -> ringctl.peer.v1.TagTraces
-	18, // 25: ringctl.peer.v1.TagTraces.tokens:type_name -> ringctl.peer.v1.TokenRanges
-	18, // 26: ringctl.peer.v1.TagTraces.recent_block_tokens:type_name -> ringctl.peer.v1.TokenRanges
-	19, // 27: ringctl.peer.v1.TagTraces.ids:type_name -> ringctl.peer.v1.IDRanges
-	21, // 28: ringctl.peer.v1.QueryResponse.gaps:type_name -> ringctl.peer.v1.Gap
-	9,  // 29: ringctl.peer.v1.QueryResponse.split:type_name -> ringctl.peer.v1.SplitReport
-	6,  // 30: ringctl.peer.v1.QueryResponse.late:type_name -> ringctl.peer.v1.Times
-	18, // 31: ringctl.peer.v1.QueryResponse.declined:type_name -> ringctl.peer.v1.TokenRanges
-	25, // 32: ringctl.peer.v1.SearchResult.traces:type_name -> ringctl.peer.v1.TraceResult
-	22, // 33: ringctl.peer.v1.SearchResult.stats:type_name -> ringctl.peer.v1.Stats
-	21, // 34: ringctl.peer.v1.SearchResult.gaps:type_name -> ringctl.peer.v1.Gap
-	26, // 35: ringctl.peer.v1.TraceResult.sets:type_name -> ringctl.peer.v1.SpanSet
-	28, // 36: ringctl.peer.v1.TraceResult.services:type_name -> ringctl.peer.v1.ServiceStats
-	27, // 37: ringctl.peer.v1.SpanSet.spans:type_name -> ringctl.peer.v1.SpanResult
-	23, // 38: ringctl.peer.v1.SpanSet.attributes:type_name -> ringctl.peer.v1.Attribute
-	23, // 39: ringctl.peer.v1.SpanResult.attributes:type_name -> ringctl.peer.v1.Attribute
-	37, // 40: ringctl.peer.v1.MetricsResult.functions:type_name -> ringctl.peer.v1.MetricsResult.Function
-	22, // 41: ringctl.peer.v1.MetricsResult.stats:type_name -> ringctl.peer.v1.Stats
-	21, // 42: ringctl.peer.v1.MetricsResult.gaps:type_name -> ringctl.peer.v1.Gap
-	23, // 43: ringctl.peer.v1.Series.labels:type_name -> ringctl.peer.v1.Attribute
-	23, // 44: ringctl.peer.v1.Exemplar.labels:type_name -> ringctl.peer.v1.Attribute
-	33, // 45: ringctl.peer.v1.TagsResult.scopes:type_name -> ringctl.peer.v1.ScopeTags
-	22, // 46: ringctl.peer.v1.TagsResult.stats:type_name -> ringctl.peer.v1.Stats
-	21, // 47: ringctl.peer.v1.TagsResult.gaps:type_name -> ringctl.peer.v1.Gap
-	35, // 48: ringctl.peer.v1.TagValuesResult.values:type_name -> ringctl.peer.v1.TagValue
-	35, // 49: ringctl.peer.v1.TagValuesResult.next:type_name -> ringctl.peer.v1.TagValue
-	22, // 50: ringctl.peer.v1.TagValuesResult.stats:type_name -> ringctl.peer.v1.Stats
-	21, // 51: ringctl.peer.v1.TagValuesResult.gaps:type_name -> ringctl.peer.v1.Gap
-	7,  // 52: ringctl.peer.v1.QueryRequest.InputsEntry.value:type_name -> ringctl.peer.v1.BlockList
-	30, // 53: ringctl.peer.v1.MetricsResult.Function.series:type_name -> ringctl.peer.v1.Series
-	31, // 54: ringctl.peer.v1.MetricsResult.Function.exemplars:type_name -> ringctl.peer.v1.Exemplar
-	14, // 55: ringctl.peer.v1.MetricsResult.Function.tallies:type_name -> ringctl.peer.v1.Tally
-	1,  // 56: ringctl.peer.v1.Replica.Push:input_type -> ringctl.peer.v1.PushRequest
-	4,  // 57: ringctl.peer.v1.Replica.Query:input_type -> ringctl.peer.v1.QueryRequest
-	10, // 58: ringctl.peer.v1.Querier.RunJob:input_type -> ringctl.peer.v1.JobRequest
-	3,  // 59: ringctl.peer.v1.Replica.Push:output_type -> ringctl.peer.v1.PushResponse
-	20, // 60: ringctl.peer.v1.Replica.Query:output_type -> ringctl.peer.v1.QueryResponse
-	20, // 61: ringctl.peer.v1.Querier.RunJob:output_type -> ringctl.peer.v1.QueryResponse
-	59, // [59:62] is the sub-list for method output_type
-	56, // [56:59] is the sub-list for method input_type
-	56, // [56:56] is the sub-list for extension type_name
-	56, // [56:56] is the sub-list for extension extendee
-	0,  // [0:56] is the sub-list for field type_name
+	6,  // 11: ringctl.peer.v1.QueryRequest.open:type_name -> ringctl.peer.v1.OpenCheck
+	8,  // 12: ringctl.peer.v1.LateCheck.held:type_name -> ringctl.peer.v1.Times
+	8,  // 13: ringctl.peer.v1.LateCheck.in_blocks:type_name -> ringctl.peer.v1.Times
+	8,  // 14: ringctl.peer.v1.OpenCheck.within:type_name -> ringctl.peer.v1.Times
+	39, // 15: ringctl.peer.v1.Located.blocks:type_name -> ringctl.peer.v1.Located.BlocksEntry
+	20, // 16: ringctl.peer.v1.Split.share:type_name -> ringctl.peer.v1.TokenRanges
+	4,  // 17: ringctl.peer.v1.JobRequest.request:type_name -> ringctl.peer.v1.QueryRequest
+	20, // 18: ringctl.peer.v1.SearchQuery.tokens:type_name -> ringctl.peer.v1.TokenRanges
+	21, // 19: ringctl.peer.v1.SearchQuery.ids:type_name -> ringctl.peer.v1.IDRanges
+	20, // 20: ringctl.peer.v1.SearchQuery.recent_block_tokens:type_name -> ringctl.peer.v1.TokenRanges
+	14, // 21: ringctl.peer.v1.SearchQuery.after:type_name -> ringctl.peer.v1.Position
+	20, // 22: ringctl.peer.v1.MetricsQuery.tokens:type_name -> ringctl.peer.v1.TokenRanges
+	21, // 23: ringctl.peer.v1.MetricsQuery.ids:type_name -> ringctl.peer.v1.IDRanges
+	20, // 24: ringctl.peer.v1.MetricsQuery.recent_block_tokens:type_name -> ringctl.peer.v1.TokenRanges
+	16, // 25: ringctl.peer.v1.MetricsQuery.recount:type_name -> ringctl.peer.v1.Tally
+	19, // 26: ringctl.peer.v1.TagsQuery.traces:type_name -> ringctl.peer.v1.TagTraces
+	19, // 27: ringctl.peer.v1.TagValuesQuery.traces:type_name -> ringctl.peer.v1.TagTraces
+	20, // 28: ringctl.peer.v1.TagTraces.tokens:type_name -> ringctl.peer.v1.TokenRanges
+	20, // 29: ringctl.peer.v1.TagTraces.recent_block_tokens:type_name -> ringctl.peer.v1.TokenRanges
+	21, // 30: ringctl.peer.v1.TagTraces.ids:type_name -> ringctl.peer.v1.IDRanges
+	23, // 31: ringctl.peer.v1.QueryResponse.gaps:type_name -> ringctl.peer.v1.Gap
+	11, // 32: ringctl.peer.v1.QueryResponse.split:type_name -> ringctl.peer.v1.SplitReport
+	8,  // 33: ringctl.peer.v1.QueryResponse.late:type_name -> ringctl.peer.v1.Times
+	20, // 34: ringctl.peer.v1.QueryResponse.declined:type_name -> ringctl.peer.v1.TokenRanges
+	7,  // 35: ringctl.peer.v1.QueryResponse.located:type_name -> ringctl.peer.v1.Located
+	27, // 36: ringctl.peer.v1.SearchResult.traces:type_name -> ringctl.peer.v1.TraceResult
+	24, // 37: ringctl.peer.v1.SearchResult.stats:type_name -> ringctl.peer.v1.Stats
+	23, // 38: ringctl.peer.v1.SearchResult.gaps:type_name -> ringctl.peer.v1.Gap
+	28, // 39: ringctl.peer.v1.TraceResult.sets:type_name -> ringctl.peer.v1.SpanSet
+	30, // 40: ringctl.peer.v1.TraceResult.services:type_name -> ringctl.peer.v1.ServiceStats
+	29, // 41: ringctl.peer.v1.SpanSet.spans:type_name -> ringctl.peer.v1.SpanResult
+	25, // 42: ringctl.peer.v1.SpanSet.attributes:type_name -> ringctl.peer.v1.Attribute
+	25, // 43: ringctl.peer.v1.SpanResult.attributes:type_name -> ringctl.peer.v1.Attribute
+	40, // 44: ringctl.peer.v1.MetricsResult.functions:type_name -> ringctl.peer.v1.MetricsResult.Function
+	24, // 45: ringctl.peer.v1.MetricsResult.stats:type_name -> ringctl.peer.v1.Stats
+	23, // 46: ringctl.peer.v1.MetricsResult.gaps:type_name -> ringctl.peer.v1.Gap
+	25, // 47: ringctl.peer.v1.Series.labels:type_name -> ringctl.peer.v1.Attribute
+	25, // 48: ringctl.peer.v1.Exemplar.labels:type_name -> ringctl.peer.v1.Attribute
+	35, // 49: ringctl.peer.v1.TagsResult.scopes:type_name -> ringctl.peer.v1.ScopeTags
+	24, // 50: ringctl.peer.v1.TagsResult.stats:type_name -> ringctl.peer.v1.Stats
+	23, // 51: ringctl.peer.v1.TagsResult.gaps:type_name -> ringctl.peer.v1.Gap
+	37, // 52: ringctl.peer.v1.TagValuesResult.values:type_name -> ringctl.peer.v1.TagValue
+	37, // 53: ringctl.peer.v1.TagValuesResult.next:type_name -> ringctl.peer.v1.TagValue
+	24, // 54: ringctl.peer.v1.TagValuesResult.stats:type_name -> ringctl.peer.v1.Stats
+	23, // 55: ringctl.peer.v1.TagValuesResult.gaps:type_name -> ringctl.peer.v1.Gap
+	9,  // 56: ringctl.peer.v1.QueryRequest.InputsEntry.value:type_name -> ringctl.peer.v1.BlockList
+	32, // 57: ringctl.peer.v1.MetricsResult.Function.series:type_name -> ringctl.peer.v1.Series
+	33, // 58: ringctl.peer.v1.MetricsResult.Function.exemplars:type_name -> ringctl.peer.v1.Exemplar
+	16, // 59: ringctl.peer.v1.MetricsResult.Function.tallies:type_name -> ringctl.peer.v1.Tally
+	1,  // 60: ringctl.peer.v1.Replica.Push:input_type -> ringctl.peer.v1.PushRequest
+	4,  // 61: ringctl.peer.v1.Replica.Query:input_type -> ringctl.peer.v1.QueryRequest
+	12, // 62: ringctl.peer.v1.Querier.RunJob:input_type -> ringctl.peer.v1.JobRequest
+	3,  // 63: ringctl.peer.v1.Replica.Push:output_type -> ringctl.peer.v1.PushResponse
+	22, // 64: ringctl.peer.v1.Replica.Query:output_type -> ringctl.peer.v1.QueryResponse
+	22, // 65: ringctl.peer.v1.Querier.RunJob:output_type -> ringctl.peer.v1.QueryResponse
+	63, // [63:66] is the sub-list for method output_type
+	60, // [60:63] is the sub-list for method input_type
+	60, // [60:60] is the sub-list for extension type_name
+	60, // [60:60] is the sub-list for extension extendee
+	0,  // [0:60] is the sub-list for field type_name
 }
 
 func init() { file_peer_proto_init() }
@@ -3541,7 +3719,7 @@ func file_peer_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_peer_proto_rawDesc), len(file_peer_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   37,
+			NumMessages:   40,
 			NumExtensions: 0,
 			NumServices:   2,
 		},

@@ -23,6 +23,7 @@ func newDivider(o Options) *divider {
 	if o.Run == nil {
 		o.Run = Sequential
 	}
+	o.IDs = ascending(o.IDs)
 	if HasAllTokens(o.Tokens) {
 		o.Tokens = nil
 	}

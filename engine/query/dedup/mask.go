@@ -55,9 +55,10 @@ func (c *divider) maskTo(ctx context.Context, p *segment, tokens tokenSet, range
 	}
 	p.live = columnar.NewBitmap(p.info.Rows)
 	for i, id := range t.IDs {
-		if i&255 == 0 && ctx.Err() != nil { // there may be many ranges
+		if i&255 == 0 && ctx.Err() != nil {
 			return ctx.Err()
 		}
+		ranges = rangesFrom(ranges, id) // the ids ascend
 		if inIDs(ranges, id) && (tokens == nil || tokens.has(trace.Token(c.Tenant, id))) {
 			t.SetRows(p.live, i)
 		}

@@ -7,14 +7,96 @@ import (
 	"math"
 	"slices"
 
+	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
 // IDRange contains the trace ids from First to Last, both included.
 type IDRange struct{ First, Last trace.ID }
 
-func (r IDRange) has(id trace.ID) bool {
-	return compareIDs(r.First, id) <= 0 && compareIDs(id, r.Last) <= 0
+// Select returns the part of an ascending list that is in the range.
+func (r IDRange) Select(ids []trace.ID) []trace.ID {
+	ids = ids[countBefore(ids, r.First):]
+	n, hasLast := slices.BinarySearchFunc(ids, r.Last, compareIDs)
+	if hasLast {
+		n++
+	}
+	return ids[:n:n]
+}
+
+// ExceptIDs returns the ranges without some ascending ids. The result is never nil.
+func ExceptIDs(ranges []IDRange, ids []trace.ID) []IDRange {
+	out := []IDRange{}
+	for _, r := range ranges {
+		left := true
+		for _, id := range r.Select(ids) {
+			if id != r.First {
+				out = append(out, IDRange{r.First, previousID(id)})
+			}
+			r.First, left = nextID(id), id != r.Last
+		}
+		if left {
+			out = append(out, r)
+		}
+	}
+	return out
+}
+
+func previousID(id trace.ID) trace.ID {
+	for i := len(id) - 1; i >= 0; i-- {
+		id[i]--
+		if id[i] != 0xff {
+			break
+		}
+	}
+	return id
+}
+
+// ascending returns the same ids in ranges that ascend and do not overlap, as the next functions need them. A request
+// may have a range for each of very many traces. Nil stays nil, and contains all ids.
+func ascending(ranges []IDRange) []IDRange {
+	if ranges == nil {
+		return nil
+	}
+	sorted := slices.Clone(ranges)
+	slices.SortFunc(sorted, func(a, b IDRange) int { return compareIDs(a.First, b.First) })
+	out := sorted[:0]
+	for _, r := range sorted {
+		switch last := len(out) - 1; {
+		case compareIDs(r.First, r.Last) > 0: // it is empty
+		case last < 0 || compareIDs(out[last].Last, r.First) < 0:
+			out = append(out, r)
+		case compareIDs(out[last].Last, r.Last) < 0:
+			out[last].Last = r.Last
+		}
+	}
+	return out
+}
+
+// rangesFrom returns the ranges that do not end before an id.
+func rangesFrom(ranges []IDRange, id trace.ID) []IDRange {
+	if len(ranges) == 0 || compareIDs(id, ranges[0].Last) <= 0 {
+		return ranges
+	}
+	n, _ := slices.BinarySearchFunc(ranges, id, func(r IDRange, id trace.ID) int { return compareIDs(r.Last, id) })
+	return ranges[n:]
+}
+
+// outside reports whether no id of a segment is in the ranges.
+func outside(ranges []IDRange, info *columnar.Info) bool {
+	rest := rangesFrom(ranges, info.MinID)
+	return ranges != nil && (len(rest) == 0 || compareIDs(rest[0].First, info.MaxID) > 0)
+}
+
+// within reports whether one of the ranges contains all ids of a segment.
+func within(ranges []IDRange, info *columnar.Info) bool {
+	rest := rangesFrom(ranges, info.MaxID)
+	return ranges == nil || (len(rest) > 0 && compareIDs(rest[0].First, info.MinID) <= 0)
+}
+
+func inIDs(ranges []IDRange, id trace.ID) bool {
+	rest := rangesFrom(ranges, id)
+	return ranges == nil || (len(rest) > 0 && compareIDs(rest[0].First, id) <= 0)
 }
 
 // DivideIDs divides all trace ids into n shares of similar size. Ids of 64 bits, whose upper half is zero, are divided

@@ -145,8 +145,9 @@ func ReadEarly(
 		own := slices.DeleteFunc(slices.Clone(sources), func(s columnar.Source) bool {
 			return useOf(s) == UseToExclude || useOf(s) == UseToComplete
 		})
+		ids := ascending(o.IDs)
 		units := slices.DeleteFunc(SegmentUnits(ctx, own, o.Start, o.End), func(u *Unit) bool {
-			return outside(o.IDs, &u.info)
+			return outside(ids, &u.info)
 		})
 		return Steps(units[:min(most, len(units))])
 	})

@@ -84,35 +84,6 @@ func useOf(s columnar.Source) Use {
 	return UseAll
 }
 
-// outside reports whether no id of a segment is in the ranges; nil contains all ids.
-func outside(ranges []IDRange, info *columnar.Info) bool {
-	for _, r := range ranges {
-		if compareIDs(info.MinID, r.Last) <= 0 && compareIDs(r.First, info.MaxID) <= 0 {
-			return false
-		}
-	}
-	return ranges != nil
-}
-
-// within reports whether one of the ranges contains all ids of a segment.
-func within(ranges []IDRange, info *columnar.Info) bool {
-	for _, r := range ranges {
-		if r.has(info.MinID) && r.has(info.MaxID) {
-			return true
-		}
-	}
-	return ranges == nil
-}
-
-func inIDs(ranges []IDRange, id trace.ID) bool {
-	for _, r := range ranges {
-		if r.has(id) {
-			return true
-		}
-	}
-	return ranges == nil
-}
-
 // applyUses selects the traces of every segment that this request evaluates. The shared traces must be known.
 func (c *divider) applyUses(ctx context.Context, d *division) error {
 	segments := d.segments

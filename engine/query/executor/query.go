@@ -49,6 +49,9 @@ type Query struct {
 	errs    []error   // of gaps
 	wanted  func(trace.ID) bool
 
+	open     query.OpenTraces
+	unlisted []gap.Gap // one for each source whose open traces are unknown
+
 	completes  bool // which traces of some source count depends on those of the others
 	summarized summarized
 
@@ -168,7 +171,8 @@ func (q *Query) Run(ctx context.Context, threads int) (_ *query.Response, err er
 	if err != nil {
 		return nil, err
 	}
-	r.AddGaps(slices.Concat(unreadable, q.gaps)...)
+	r.Open = q.open
+	r.AddGaps(slices.Concat(unreadable, q.unlisted, q.gaps)...)
 	return r, nil
 }
 
@@ -195,8 +199,7 @@ func RunRecent(
 	}
 	held := slices.ContainsFunc(recent, func(s columnar.Source) bool { return len(s.Segments()) > 0 })
 	if held || tokens == nil || len(tokens) > 0 { // otherwise another replica counts the blocks
-		q.Open(ctx, req.RecentBlocks, use)
-		q.Open(ctx, req.BoundaryBlocks, dedup.UseToComplete)
+		q.OpenRecent(ctx, use)
 	}
 	return q.Run(ctx, threads)
 }

@@ -72,7 +72,7 @@ func (b catalogBlocks) Overlapping(tenantID string, start, end int64) ([]fronten
 	out := make([]frontend.Block, len(metas))
 	for i, m := range metas {
 		out[i] = frontend.Block{ID: m.ID, Replaces: m.Replaces, Start: m.Start.UnixNano(), End: m.End.UnixNano(), Bytes: m.DataBytes}
-		out[i].Settled = m.Settled
+		out[i].Settled, out[i].DisjointFrom = m.Settled, m.DisjointFrom
 		out[i].Traces.First, out[i].Traces.Last = trace.ID(m.MinTrace), trace.ID(m.MaxTrace)
 		if !m.Received.IsZero() {
 			out[i].Received = m.Received.UnixNano()

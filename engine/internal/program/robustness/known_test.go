@@ -22,12 +22,9 @@ var (
 		"Results lack the spans that only lost disks had, and no loss is reported."}
 	partitionCalledSafe = &knownFault{"partition-called-safe",
 		"A partition is called safe to remove after its owners were forgotten, although they had not uploaded their spans."}
-	pausedTrace = &knownFault{"paused-trace-is-split",
-		"A trace that pauses for long is evaluated in two parts."}
 
 	knownFaults = []*knownFault{
 		restartForgets, departureUnrecorded, forgetLosesSpans, autoForget, lostDisks, partitionCalledSafe,
-		pausedTrace,
 	}
 )
 
@@ -129,15 +126,6 @@ func (w *world) explainMissing(s *span, at *node, r request) *knownFault {
 		return autoForget
 	case awayAnd(func(d *disk) bool { return !d.leftAt.Before(s.receivedAt) }) && w.layout.unregister:
 		return departureUnrecorded
-	}
-	return nil
-}
-
-// explainSplitTrace returns the known fault through which a query on whole traces may not see a late span together
-// with its root.
-func (w *world) explainSplitTrace(late *span) *knownFault {
-	if late.receivedAt.Sub(late.trace.spans[0].start) > w.layout.waits().recent()/2 {
-		return pausedTrace
 	}
 	return nil
 }

@@ -142,7 +142,7 @@ func (w *world) compare(n *node, q query, r request, got map[string]int) {
 		for _, s := range required {
 			fault := w.explainMissing(s, n, r)
 			if q.wholeTraces {
-				fault = cmp.Or(fault, w.explainMissing(s.trace.spans[0], n, r), w.explainSplitTrace(s))
+				fault = cmp.Or(fault, w.explainMissing(s.trace.spans[0], n, r))
 			}
 			known = cmp.Or(known, fault)
 			if fault == nil {

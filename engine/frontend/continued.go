@@ -1,0 +1,259 @@
+package frontend
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+
+	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/engine/query/budget"
+	"github.com/ringctl/ringctl/engine/query/dedup"
+	"github.com/ringctl/ringctl/engine/query/search"
+	"github.com/ringctl/ringctl/engine/trace"
+)
+
+// The usual plan for whole traces evaluates a trace in one place if all its old spans are in boundary blocks, and it
+// also has spans in a recent block. Any other trace with both old and recent spans is called continued. Only an open
+// trace can be continued; see [query.OpenCheck].
+//
+// The first round runs the usual plan, and looks for the open traces in the old blocks. If it finds a continued one, a
+// second round takes three steps:
+//
+//  1. The replicas evaluate all traces but the open ones, which they list.
+//  2. The queriers report which old blocks have these traces.
+//  3. The jobs of the old blocks leave these traces out. One more job evaluates them on the replicas, with the blocks
+//     of step 2 among the recent blocks.
+//
+// Step 1 lists and leaves out the traces of the same snapshot, so it does not matter that traces continue while the
+// query runs. Step 3 divides the traces by ID alone, so it does not matter which replica has which span by then.
+
+// errContinued ends a plan that evaluates a continued trace in two parts. The first job reports it, so no partial
+// result was sent before.
+var errContinued = errors.New("traces of old blocks continue in recent spans")
+
+// continuation holds what a plan needs to find and evaluate continued traces.
+type continuation struct {
+	req                   query.Request // as the jobs of old blocks get it
+	recent, boundary, far []Block       // far are the other old blocks in which traces are looked up
+	shares                [][]dedup.IDRange
+	// apart are the blocks that are left to summaries. These only count spans and test for roots, which gives the right
+	// result in each part of a trace, and the blocks share no span with the other blocks.
+	apart     []Block
+	summaries []string
+}
+
+// newContinuation prepares for n jobs of old blocks.
+func newContinuation(req query.Request, recent, old []Block, summaries []string, n int) *continuation {
+	c := &continuation{req: req, recent: recent, summaries: summaries, shares: sharesOf(old, n)}
+	for _, b := range old {
+		if slices.Contains(req.BoundaryBlocks, b.ID) {
+			c.boundary = append(c.boundary, b)
+		} else {
+			c.far = append(c.far, b)
+		}
+	}
+	if summaries != nil {
+		c.far, c.apart = splitBySharing(c.far, c.boundary)
+	}
+	return c
+}
+
+// splitBySharing separates the blocks that may share spans with some others, directly or through further blocks.
+func splitBySharing(blocks, others []Block) (linked, rest []Block) {
+	rest = slices.Clone(blocks)
+	for queue := slices.Clone(others); len(queue) > 0; queue = queue[1:] {
+		rest = slices.DeleteFunc(rest, func(b Block) bool {
+			shares := b.mayShareSpans(&queue[0])
+			if shares {
+				linked, queue = append(linked, b), append(queue, b)
+			}
+			return shares
+		})
+	}
+	return linked, rest
+}
+
+func (b *Block) mayShareSpans(o *Block) bool {
+	disjoint := slices.Contains(b.DisjointFrom, o.ID) || slices.Contains(o.DisjointFrom, b.ID)
+	return !disjoint && b.times().Overlaps(o.times())
+}
+
+// check returns the request for the open traces; nil if no trace can be continued. A span may seem to start before its
+// root, because their clocks differ. skew allows for that.
+func (c *continuation) check(w timeRange, skew int64, leaveOut bool) *query.OpenCheck {
+	if len(c.boundary)+len(c.far) == 0 {
+		return nil
+	}
+	early := func(blocks []Block) (before int64) {
+		for _, b := range blocks {
+			before = max(before, b.End+skew, 1)
+		}
+		return before
+	}
+	return &query.OpenCheck{
+		Within: query.Times{Start: w.start, End: w.end}, LeaveOut: leaveOut,
+		HeldBefore: max(early(c.boundary), early(c.far)), BlocksBefore: early(c.far),
+	}
+}
+
+// checkContinued takes the response of the first job in the first round. It returns errContinued if one of its open
+// traces is continued.
+func (s *session) checkContinued(p *jobPlan, response *query.Response, queriers []string) error {
+	c, open := p.continuation, response.Open
+	if c == nil || p.late.continued {
+		return nil
+	}
+	response.Open = query.OpenTraces{}
+	l := &locator{s: s, plan: p, queriers: queriers, response: response}
+	found, err := l.locate(lookup{open.All(), c.far}, lookup{open.Held, c.boundary})
+	if err != nil {
+		return err
+	}
+	if len(found[0]) > 0 {
+		return errContinued
+	}
+	inBoundary := found[1].traces()
+	if found, err = l.locate(lookup{inBoundary, c.recent}); err != nil {
+		return err
+	}
+	if len(found[0].traces()) < len(inBoundary) {
+		return errContinued
+	}
+	return nil
+}
+
+// runContinued runs the steps 2 and 3 of the second round. The merger has the result of step 1.
+func (s *session) runContinued(p *jobPlan, m *merger, queriers []string) error {
+	c, old := p.continuation, slices.Concat(p.continuation.boundary, p.continuation.far)
+	var open []trace.ID
+	if m.sum != nil {
+		open, m.sum.Open = m.sum.Open.All(), query.OpenTraces{}
+	}
+	l := &locator{s: s, plan: p, queriers: queriers, response: m.sum, mustKnow: true}
+	found, err := l.locate(lookup{open, old})
+	if err != nil {
+		return err
+	}
+	if continued := found[0].traces(); len(old) > 0 {
+		for _, share := range c.shares {
+			req := c.req.WithIDs(dedup.ExceptIDs(share, continued))
+			p.jobs = append(p.jobs, &query.Job{Request: *req, Blocks: blockIDs(old)})
+		}
+	}
+	shares := len(p.jobs)
+	if len(c.apart) > 0 {
+		job := &query.Job{Request: c.req, Blocks: blockIDs(c.apart), Summaries: c.summaries}
+		job.RecentBlocks, job.BoundaryBlocks = nil, nil
+		p.jobs = append(p.jobs, job)
+	}
+	if len(open) > 0 {
+		p.jobs = append(p.jobs, jobForOpenTraces(p.jobs[0], open, slices.Sorted(maps.Keys(found[0]))))
+	}
+	p.unshared = len(p.jobs) - shares
+	m.jobs = append(m.jobs, make([]jobResult, len(p.jobs)-len(m.jobs))...)
+	return s.runJobs(s.ctx, p, m, queriers)
+}
+
+// jobForOpenTraces returns a job like the first one, for the traces that it has left out. blocks has their old spans.
+func jobForOpenTraces(first *query.Job, open []trace.ID, blocks []string) *query.Job {
+	ids := make([]dedup.IDRange, len(open))
+	for i, id := range open {
+		ids[i] = dedup.IDRange{First: id, Last: id}
+	}
+	job := &query.Job{Request: *first.WithIDs(ids), Recent: true}
+	job.RecentBlocks = slices.Concat(first.RecentBlocks, blocks)
+	job.BoundaryBlocks, job.Open, job.Late = nil, nil, nil
+	return job
+}
+
+// lookup asks which of some blocks have some traces. The traces ascend.
+type lookup struct {
+	ids    []trace.ID
+	blocks []Block
+}
+
+// locations lists traces by block. A block without any has no entry.
+type locations map[string][]trace.ID
+
+func (l locations) traces() []trace.ID { return query.MergeIDs(slices.Collect(maps.Values(l))...) }
+
+// locator looks up traces on the queriers that read them for the plan, whose caches have the IDs.
+type locator struct {
+	s        *session
+	plan     *jobPlan
+	queriers []string
+	response *query.Response // gets the gaps
+	// mustKnow says what to assume if a querier of an earlier release ignores a lookup: that all blocks have the traces,
+	// or else that none has them.
+	mustKnow bool
+}
+
+// lookupJob is one share of a lookup.
+type lookupJob struct {
+	query.Job
+	lookup   int // its index
+	response *query.Response
+	err      error
+}
+
+// locate runs some lookups at once, and returns the result of each.
+func (l *locator) locate(lookups ...lookup) ([]locations, error) {
+	shares, memory := l.plan.continuation.shares, l.s.results.Part()
+	defer memory.Release()
+	ctx, cancel := context.WithCancel(budget.NewContext(l.s.ctx, memory))
+	defer cancel()
+	found, done, running := make([]locations, len(lookups)), make(chan *lookupJob, len(lookups)*len(shares)), 0
+	for i, x := range lookups {
+		found[i] = locations{}
+		for n, share := range shares {
+			job := &lookupJob{lookup: i}
+			for _, r := range share {
+				job.Locate = query.MergeIDs(job.Locate, r.Select(x.ids))
+			}
+			if len(job.Locate) == 0 || len(x.blocks) == 0 {
+				continue
+			}
+			job.Tenant, job.Blocks = l.plan.continuation.req.Tenant, blockIDs(x.blocks)
+			job.Search = &search.Request{Query: "{ false }", Tenant: job.Tenant, Limit: 1}
+			preferred := querierOfShare(n, len(shares), l.plan.old[0].ID, l.queriers)
+			running++
+			l.s.startJob(
+				func() { job.response, job.err = l.s.f.runJob(ctx, l.queriers, preferred, &job.Job) },
+				func() { done <- job })
+		}
+	}
+	for range running {
+		select {
+		case job := <-done:
+			if err := l.add(found[job.lookup], job); err != nil {
+				return nil, err
+			}
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		}
+	}
+	return found, nil
+}
+
+// add adds the result of a job. Its error makes the result of the query partial, unless the request is at fault.
+func (l *locator) add(found locations, job *lookupJob) error {
+	switch {
+	case endsRequest(job.err):
+		return job.err
+	case job.err != nil:
+		l.response.AddGaps(jobGap("older spans of recent traces", job.err))
+		return nil
+	}
+	l.response.AddGaps(job.response.AllGaps()...)
+	for _, block := range job.Blocks {
+		ids := job.response.Located[block]
+		if job.response.Located == nil && l.mustKnow {
+			ids = job.Locate
+		}
+		if len(ids) > 0 {
+			found[block] = query.MergeIDs(found[block], ids)
+		}
+	}
+	return nil
+}
