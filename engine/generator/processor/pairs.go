@@ -30,6 +30,7 @@ type traits struct {
 	failed    bool
 	messaging bool
 	answered  bool         // a client that was recorded, and waits for more consumers, or servers with its ID
+	served    bool         // a client that was recorded, and waits for more servers that are its children
 	excluded  bool         // by the filter, and so is its request
 	parent    trace.SpanID // of a server that waits under its own ID; zero if that is known to be shared
 }
@@ -56,9 +57,22 @@ func (p *pairs) match(key requestKey, e *endpoint) (other endpoint, ok bool) {
 		p.waiting.push(firstPeriod, key, e)
 	case w.traits.side != e.side && !w.traits.answered:
 		other, ok = p.waiting.endpoint(w), true
-		p.waiting.delete(key)
+		if !other.served {
+			p.waiting.delete(key)
+		}
+	case w.traits.side == serverSide && e.side == serverSide: // a mirrored request
+		p.putServer(key, e)
 	}
 	return other, ok
+}
+
+// keepClient lets a client that has had a server wait for more, from a time on. Such clients are the first to be given
+// up if too many spans wait, so they never displace a span that has no counterpart yet.
+func (p *pairs) keepClient(key requestKey, client endpoint, now int64) {
+	if !client.messaging && p.waiting.get(key) == nil {
+		client.served, client.waits = true, now
+		p.waiting.push(served, key, &client)
+	}
 }
 
 // next removes the next endpoint from a queue that has waited since before a time.

@@ -266,12 +266,15 @@ func (p *ServiceGraphs) databaseName() []byte {
 }
 
 func (p *ServiceGraphs) match(key requestKey, e endpoint) {
+	defer p.limitWaiting()
 	if e.side == clientSide && len(p.pairs.servers) > 0 && p.matchServers(key, e) {
-		return
+		if w := p.pairs.waiting.get(key); w == nil || w.traits.side == clientSide { // no further server waits
+			p.pairs.keepClient(key, e, p.now)
+			return
+		}
 	}
 	other, ok := p.pairs.match(key, &e)
 	if !ok {
-		p.limitWaiting()
 		return
 	}
 	client, server := &e, &other
@@ -279,6 +282,7 @@ func (p *ServiceGraphs) match(key requestKey, e endpoint) {
 		client, server = server, client
 	}
 	p.recordPair(client, server)
+	p.pairs.keepClient(key, *client, p.now)
 }
 
 func (p *ServiceGraphs) recordPair(client, server *endpoint) {
@@ -299,13 +303,13 @@ func (p *ServiceGraphs) LimitWaiting(n int) {
 // limitWaiting gives up the oldest spans while too many wait.
 func (p *ServiceGraphs) limitWaiting() {
 	exceeds := func(most int) bool { return most > 0 && p.pairs.waiting.n > most }
-	for _, q := range [...]queue{consumed, secondPeriod, firstPeriod} {
+	for _, q := range [...]queue{served, consumed, secondPeriod, firstPeriod} {
 		for exceeds(p.cfg.MaxItems) || exceeds(p.mostWaiting) {
 			_, e, ok := p.pairs.next(q, math.MaxInt64)
 			if !ok {
 				break
 			}
-			if !e.answered && !e.excluded {
+			if !e.answered && !e.served && !e.excluded {
 				p.stats.Dropped++
 				p.countAlone(p.dropped, &e)
 			}
@@ -422,6 +426,9 @@ func (p *ServiceGraphs) Tick(now time.Time) {
 	}
 	for isDue := true; isDue; {
 		_, _, isDue = p.pairs.next(consumed, long)
+	}
+	for isDue := true; isDue; {
+		_, _, isDue = p.pairs.next(served, short)
 	}
 	for name, s := range p.sources {
 		if p.now-s.last > int64(time.Hour) {

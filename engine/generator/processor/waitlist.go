@@ -25,6 +25,7 @@ const (
 	firstPeriod queue = iota
 	secondPeriod
 	consumed // producers that wait for further consumers
+	served   // clients that wait for further servers, to which a proxy may have mirrored their request
 	queues
 )
 
