@@ -74,6 +74,8 @@ type Config struct {
 	Summaries func(tenantID string) []string
 	// MaxMetricsIsDefault reports that MaxMetrics was not set, so queries that summaries answer may exceed it.
 	MaxMetricsIsDefault bool
+	// MaxSearchIsChosen reports that MaxSearch was set, so it also bounds searches and tag lookups without a start.
+	MaxSearchIsChosen bool
 	// MaxOutstanding bounds the requests of a tenant that are in progress; 0 is unlimited.
 	MaxOutstanding int
 	Memory         budget.Bounds

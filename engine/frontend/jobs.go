@@ -159,9 +159,11 @@ func (s *session) selectBlocks(req *query.Request, blocks []Block, p *jobPlan) [
 	if ids := indexedTraces(req, len(blocks)); ids != nil && s.f.cfg.WithoutTrace != nil {
 		blocks = s.blocksWithTraces(req.Tenant, ids, slices.Clone(blocks))
 	}
+	blocks, p.skipped = s.horizon.apply(blocks)
 	blocks, skipped := s.f.limitTagBlocks(req, blocks)
 	if skipped > 0 {
-		p.skipped = []gap.Gap{gap.New(gap.Limit, "%d older blocks (read.max_blocks_per_tag_values_query)", skipped)}
+		p.skipped = append(p.skipped,
+			gap.New(gap.Limit, "%d older blocks (read.max_blocks_per_tag_values_query)", skipped))
 	}
 	return blocks
 }

@@ -17,6 +17,7 @@ type rangeLimit struct {
 type readLimits struct {
 	search, metrics      rangeLimit
 	tenantMetrics        rangeLimit // only of tenants with their own
+	chosenSearch         rangeLimit // only what the operator has set
 	tagBytes, traceBytes int
 	padTraceIDs          bool
 	allowPartial         bool
@@ -34,6 +35,9 @@ func (f *Frontend) limitsOf(tenants []string) readLimits {
 		}
 		r.search, r.metrics = r.search.stricter(ownSearch), r.metrics.stricter(ownMetrics)
 		r.tenantMetrics = r.tenantMetrics.stricter(rangeLimit{l.Read.MaxMetricsDuration.Std(), ownMetrics.key})
+		if f.cfg.MaxSearchIsChosen || l.Read.MaxSearchDuration != 0 {
+			r.chosenSearch = r.chosenSearch.stricter(ownSearch)
+		}
 		r.tagBytes = stricter(r.tagBytes, l.Read.MaxBytesPerTagValuesQuery)
 		r.traceBytes = stricter(r.traceBytes, l.Global.MaxBytesPerTrace)
 		r.padTraceIDs = r.padTraceIDs || l.Read.LeftPadTraceIDs

@@ -23,11 +23,27 @@ func (s *session) metricsParams(r *http.Request, instant bool) (metrics.Request,
 	if req.Query == "" {
 		req.Query = p.Get("query")
 	}
+	if !instant {
+		p.refuseJobParams()
+	}
 	w := p.metricsRange(s.f.now())
 	req.Step = int64(p.step())
 	req.Exemplars = min(p.integer("exemplars", 0, 0, math.MaxInt32), metrics.MaxExemplars)
 	req.MaxSeries = p.integer("maxSeries", 0, 0, 1<<20)
 	return req, w, p.err
+}
+
+// refuseJobParams refuses the parameters with which Tempo's query-frontend tells a querier its part of a range query.
+func (p *params) refuseJobParams() {
+	p.refuseSharding()
+	for _, name := range [...]string{"blockID", "startPage", "pagesToSearch", "version", "size", "footerSize", "dc"} {
+		if p.Get(name) != "" {
+			p.fail(badRequest("parameter %s is not supported: tempod searches recent data and all blocks", name))
+		}
+	}
+	if p.boolean("instant") {
+		p.fail(badRequest("parameter instant is not supported: use /api/metrics/query"))
+	}
 }
 
 // serveQueryRange serves /api/metrics/query_range.

@@ -132,16 +132,22 @@ func parseTime(text string) (int64, error) {
 	return t.UnixNano(), nil
 }
 
-// parseSince parses a Go duration or whole days, weeks or years (7d, 2w, 1y).
+// parseSince parses a Go duration, before which whole years, weeks and days may stand: 30m, 7d, 1w2d12h.
 func parseSince(text string) (time.Duration, error) {
-	if d, err := time.ParseDuration(text); err == nil && d > 0 {
-		return d, nil
-	}
-	for unit, days := range map[string]int{"d": 1, "w": 7, "y": 365} {
-		count, ok := strings.CutSuffix(text, unit)
-		if n, err := strconv.Atoi(count); ok && err == nil && n > 0 && n < 10_000 {
-			return time.Duration(n*days) * 24 * time.Hour, nil
+	const day, mostDays = 24 * time.Hour, 100_000
+	rest, days := text, 0
+	for _, unit := range [...]struct {
+		name string
+		days int
+	}{{"y", 365}, {"w", 7}, {"d", 1}} {
+		count, after, found := strings.Cut(rest, unit.name)
+		if n, err := strconv.ParseUint(count, 10, 16); found && err == nil {
+			rest, days = after, days+int(n)*unit.days
 		}
+	}
+	d, err := time.ParseDuration(cmp.Or(rest, "0"))
+	if sum := d + time.Duration(min(days, mostDays))*day; err == nil && d >= 0 && sum > 0 {
+		return sum, nil
 	}
 	return 0, fmt.Errorf("%q is not a duration: want one such as 30m, 6h or 7d", text)
 }

@@ -50,6 +50,7 @@ func TestSinceLimitsSearchesAndLookups(t *testing.T) {
 		"since=15m":                   seconds(9101, 10_001),
 		"since=15m&end=5000":          seconds(4100, 5000),
 		"since=15m&start=7&end=5000":  seconds(7, 5000),
+		"since=1w1d1h&end=700000":     seconds(5200, 700_000),
 		"since=1y":                    seconds(0, 10_001),
 		"since=15m&cursor=x&end=5000": seconds(4100, 5000),
 	} {

@@ -39,6 +39,9 @@ func (s *session) serveSearch(w *response, r *http.Request) error {
 	if !p.Has(cursorParam) { // clients of Tempo refuse a response with an unknown field
 		found.nextCursor = ""
 	}
+	if s.fromGrafana {
+		unifyTypes(found.Search.Traces)
+	}
 	s.warn(w, found.missing())
 	return encodeSearch(s.jsonStream(w), found, s.limits.padTraceIDs)
 }
@@ -56,6 +59,7 @@ func (s *session) searchPage(req search.Request, w timeRange, cursor string) (*r
 	if err := s.limits.search.check(w, false); err != nil {
 		return nil, err
 	}
+	s.boundOpenRange(w, false)
 	req.Start, req.End = w.start, w.end
 	plan, err := search.Prepare(req) // reports an invalid query even without queriers
 	if err != nil {

@@ -48,6 +48,7 @@ func (q streamingQuerier) stream(ctx context.Context, op string, handle func(*se
 		if err := s.choosePartial(header(partialHeader)); err != nil {
 			return err
 		}
+		s.fromGrafana = isGrafana(header("user-agent"))
 		return handle(s)
 	})
 	if err == nil {

@@ -36,11 +36,11 @@ func (p *params) tagBounds() (limit, maxStale int) {
 }
 
 // tagsFromHTTP runs a request for tags.
-func (s *session) tagsFromHTTP(r *http.Request, filter string) (*result, error) {
+func (s *session) tagsFromHTTP(r *http.Request) (*result, error) {
 	p := params{Values: r.URL.Query()}
 	scope, err := parseScope(p.Get("scope"))
 	p.fail(err)
-	req := tags.Request{Scope: scope, Query: filter}
+	req := tags.Request{Scope: scope, Query: p.Get("q")}
 	req.Limit, req.MaxStale = p.tagBounds()
 	w := p.window(s.f.now())
 	if p.err != nil {
@@ -51,6 +51,7 @@ func (s *session) tagsFromHTTP(r *http.Request, filter string) (*result, error) 
 
 func (s *session) tags(req tags.Request, w timeRange) (*result, error) {
 	req.Start, req.End, req.MaxBytes = w.start, w.end, s.limits.tagBytes
+	s.boundOpenRange(w, s.fromGrafana)
 	found, err := s.run(query.Request{Tags: &req}, w)
 	if err != nil {
 		return nil, err
@@ -68,7 +69,7 @@ func (s *session) noteCutTags(found *result, cut bool) {
 
 // serveTagsV1 serves /api/search/tags: names without scopes, and intrinsics only on request.
 func (s *session) serveTagsV1(w *response, r *http.Request) error {
-	found, err := s.tagsFromHTTP(r, "")
+	found, err := s.tagsFromHTTP(r)
 	if err != nil {
 		return err
 	}
@@ -91,7 +92,7 @@ func tagNames(tags *tags.Result, scope string) []string {
 
 // serveTagsV2 serves /api/v2/search/tags: names by scope, on request only those of matching spans.
 func (s *session) serveTagsV2(w *response, r *http.Request) error {
-	found, err := s.tagsFromHTTP(r, r.URL.Query().Get("q"))
+	found, err := s.tagsFromHTTP(r)
 	if err != nil {
 		return err
 	}
@@ -118,9 +119,9 @@ func pathTag(r *http.Request) (string, error) {
 }
 
 // tagValuesFromHTTP runs a request for the values of a tag.
-func (s *session) tagValuesFromHTTP(r *http.Request, tag, filter string) (*result, error) {
+func (s *session) tagValuesFromHTTP(r *http.Request, tag string) (*result, error) {
 	p := params{Values: r.URL.Query()}
-	req := tags.ValuesRequest{Tag: tag, Query: filter}
+	req := tags.ValuesRequest{Tag: tag, Query: p.Get("q")}
 	req.Limit, req.MaxStale = p.tagBounds()
 	w := p.window(s.f.now())
 	if p.err != nil {
@@ -131,6 +132,7 @@ func (s *session) tagValuesFromHTTP(r *http.Request, tag, filter string) (*resul
 
 func (s *session) tagValues(req tags.ValuesRequest, w timeRange) (*result, error) {
 	req.Start, req.End, req.MaxBytes = w.start, w.end, s.limits.tagBytes
+	s.boundOpenRange(w, s.fromGrafana)
 	found, err := s.run(query.Request{TagValues: &req}, w)
 	if err != nil {
 		return nil, err
@@ -145,7 +147,7 @@ func (s *session) serveTagValuesV1(w *response, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	found, err := s.tagValuesFromHTTP(r, unscopedTag(tag), "")
+	found, err := s.tagValuesFromHTTP(r, unscopedTag(tag))
 	if err != nil {
 		return err
 	}
@@ -189,7 +191,7 @@ func (s *session) serveTagValuesV2(w *response, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	found, err := s.tagValuesFromHTTP(r, tag, r.URL.Query().Get("q"))
+	found, err := s.tagValuesFromHTTP(r, tag)
 	if err != nil {
 		return err
 	}

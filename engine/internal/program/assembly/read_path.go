@@ -152,6 +152,8 @@ func (e *Engine) openFrontend() error {
 	f := frontend.New(frontend.Config{MultiTenant: e.cfg.MultiTenant, SingleTenantQueries: !c.SeveralTenants, Timeout: c.Timeout, DefaultLimit: c.DefaultLimit, MaxLimit: c.MaxLimit,
 		Started: started, OwnAge: ownFor(&e.cfg), ReplicasKeepFor: offeredFor(&e.cfg),
 		Summaries: e.catalog.Summaries, MaxMetricsIsDefault: !config.MaxMetricsChosen(&e.cfg),
+		MaxSearchIsChosen: config.MaxSearchChosen(&e.cfg),
+
 		MaxSearch: c.MaxSearchTime, MaxMetrics: c.MaxMetricsTime, Limits: e.limits.limits,
 		Replicated: e.cfg.Clustered() || e.cfg.UsesKafka(), RecentAge: recentFor(&e.cfg), MaxOutstanding: c.MaxOutstanding, Memory: e.memory,
 		Results: &frontend.ResultLimits{DefaultSpansPerSet: c.DefaultSpansPerSet, MaxSpansPerSet: c.MaxSpansPerSet,

@@ -238,10 +238,18 @@ type FrontendConfig struct {
 	// SlowQuery is the duration from which a query is logged with its requests to object storage; 0 logs none.
 	SlowQuery time.Duration `yaml:"log_queries_longer_than"`
 
-	maxMetricsInFile bool
+	maxMetricsInFile, maxSearchInFile bool
 }
 
-const defaultMaxMetrics = 24 * time.Hour
+const (
+	defaultMaxMetrics = 24 * time.Hour
+	defaultMaxSearch  = 168 * time.Hour
+)
+
+// MaxSearchChosen reports whether max_duration was set, even if to the default.
+func MaxSearchChosen(c *Config) bool {
+	return c.Frontend.maxSearchInFile || c.Frontend.MaxSearchTime != defaultMaxSearch
+}
 
 // MaxMetricsChosen reports whether metrics_max_duration was set, even if to the default.
 func MaxMetricsChosen(c *Config) bool {

@@ -98,6 +98,7 @@ func Parse(cfg *Config, text []byte) error {
 	note(&cfg.Worker.retentionInFile, "backend_worker", "compaction", "block_retention")
 	note(&cfg.Worker.tenantRetentionInFile, "overrides", "defaults", "compaction", "block_retention")
 	note(&cfg.Frontend.maxMetricsInFile, "query_frontend", "metrics_max_duration")
+	note(&cfg.Frontend.maxSearchInFile, "query_frontend", "max_duration")
 	note(&cfg.Worker.settleInFile, "backend_worker", "compaction", "compaction_settle")
 	if n := yamltree.Get(root, "ring_admin", "token_file"); n != nil {
 		cfg.RingAdmin.tokenLine = n.Line

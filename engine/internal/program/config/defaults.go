@@ -60,7 +60,7 @@ func Default(target, dataDir string) Config {
 	c.LiveStore.PartitionRing = defaultPartitionRing()
 	c.Querier = QuerierConfig{Ring: defaultRing(2), MaxConcurrent: 20, ReplicaTimeout: 10 * time.Second, MaxQueryBytes: 256 << 20, MaxBytes: 512 << 20}
 	c.Frontend = FrontendConfig{
-		Timeout: time.Minute, DefaultLimit: 20, MaxLimit: 262144, MaxSearchTime: 168 * time.Hour,
+		Timeout: time.Minute, DefaultLimit: 20, MaxLimit: 262144, MaxSearchTime: defaultMaxSearch,
 		MaxMetricsTime: defaultMaxMetrics, MaxOutstanding: 2000, SeveralTenants: true,
 	}
 	c.Frontend.Page.Enabled = true
