@@ -184,8 +184,8 @@ type locator struct {
 	plan     *jobPlan
 	queriers []string
 	response *query.Response // gets the gaps
-	// mustKnow says what to assume if a querier of an earlier release ignores a lookup: that all blocks have the traces,
-	// or else that none has them.
+	// A querier of an earlier release ignores a lookup. With mustKnow, all its blocks are then taken to have the traces.
+	// Otherwise none is.
 	mustKnow bool
 }
 

@@ -57,7 +57,8 @@ func TestRequestsWithoutAStart(t *testing.T) {
 		tt.cfg.RefusePartial = true
 		w := call(mux(s, tt.cfg), http.MethodGet, tt.path, "User-Agent", tt.agent)
 		mark := w.Header().Get("Warning")
-		if w.Code != http.StatusOK || read != tt.blocks || !strings.Contains(mark, tt.mark) || (mark == "") != (tt.mark == "") {
+		marked := strings.Contains(mark, tt.mark) && (mark == "") == (tt.mark == "")
+		if w.Code != http.StatusOK || read != tt.blocks || !marked {
 			t.Errorf("%s from %s: got status %d, %d blocks and the mark %q; want 200, %d and %q",
 				tt.path, tt.agent, w.Code, read, mark, tt.blocks, tt.mark)
 		}
