@@ -59,6 +59,7 @@ type Cluster struct {
 	lifecycle slowlock.Mutex // serializes Leave, Close and the start of background goroutines
 
 	membersChanged chan struct{}
+	refused        map[string]refusedEntry // by instance; is guarded by mu
 
 	unregister func() // unregisters the metrics
 	wg         sync.WaitGroup
@@ -290,6 +291,7 @@ func (c *Cluster) apply(u Update) (change *Change, refused []error, quiet bool, 
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	change, refused, err = c.store.Apply(u, time.Now())
+	c.noteRefused(refused)
 	return change, refused, !c.joinedOnce && change != nil && change.Created, err
 }
 

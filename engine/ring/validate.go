@@ -50,12 +50,27 @@ func (i *Instance) Validate(id string, latest time.Time) error {
 	)
 }
 
+// futureError lets gossip find out whose clock is wrong.
+type futureError struct {
+	error
+	instance string
+	dated    time.Time
+}
+
+func (e futureError) Unwrap() error { return e.error }
+
+// FutureEntry returns the instance of the refused entry, and its heartbeat.
+func (e futureError) FutureEntry() (instance string, dated time.Time) { return e.instance, e.dated }
+
 // RemoveInvalid deletes the entries that fail [Instance.Validate] and returns
 // an error for each.
 func (d *Desc) RemoveInvalid(latest time.Time) (refused []error) {
 	for id, i := range d.Instances {
 		if err := i.Validate(id, latest); err != nil {
 			delete(d.Instances, id)
+			if errors.Is(err, errFuture) {
+				err = futureError{err, id, time.Unix(i.Timestamp, 0)}
+			}
 			refused = append(refused, fmt.Errorf("instance %q: %w", naming.Printable(id), err))
 		}
 	}

@@ -59,6 +59,11 @@ func (p informedPlanner) Plan(q *query.Request, excluded querier.Excluded) queri
 		plan.AddGaps(gap.New(gap.Unreachable,
 			"recent spans of ring ingester: this querier reaches no other node of memberlist.join_members"))
 	}
+	if c := p.engine.rings.cluster; c != nil {
+		if err := c.CheckClock(); err != nil {
+			plan.AddGaps(gap.FromError(gap.Unreachable, "recent spans of other nodes", err))
+		}
+	}
 	if r := p.engine.replicas[peer.RoleIngester]; r != nil && p.engine.joinsOthers() && r.MissesPeers() &&
 		!p.Place(q.Tenant).InPartitions {
 		plan.AddGaps(gap.New(gap.Unreachable, "recent spans of ring ingester: this ingester was one of several before "+

@@ -83,6 +83,7 @@ func openRings(cfg *config.Config, grpcPort int, certs *security.Source, ready *
 			return nil, err
 		}
 		r.services = append(r.services, service{"gossip", r.cluster.Run})
+		ready.add("clock", r.cluster.CheckClock)
 		if host == "" {
 			if host, _, err = net.SplitHostPort(r.cluster.Addr()); err != nil {
 				return nil, errors.Join(fmt.Errorf("gossip address: %w", err), r.cluster.Close())
