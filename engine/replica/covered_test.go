@@ -256,6 +256,37 @@ func TestRefreshReadsOnlyOwnBlocks(t *testing.T) {
 	})
 }
 
+// A replica stands in for another one that has just left. It has had no count before, and must still know that it need
+// not read the blocks of the absent replica.
+func TestAReplicaWithoutCountsCoversTheBlocksOfLargeTenants(t *testing.T) {
+	testsize.NotShort(t)
+	synctest.Test(t, func(t *testing.T) {
+		c := newUploading(t, rand.New(rand.NewPCG(1, 1)), "a", "b", "c")
+		time.Sleep(coverPeriod - 5*time.Second) // virtual
+		for n := range byte(coverFrom / 256) {
+			c.push(trace.ID{n, 1}, export(trace.ID{n, 1}, 256), -1)
+		}
+		time.Sleep(2 * time.Second)
+		for _, r := range c.peers {
+			if err := r.store.Flush(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+		}
+		time.Sleep(4 * time.Second)
+		var ids []block.ID
+		for _, m := range c.visible() {
+			ids = append(ids, m.ID)
+		}
+		a := c.peers["a"]
+		got := decide(a.Reconciler, func(c *core, _ time.Time) []block.ID {
+			return c.uncovered("t", ids, newScopes(c.share.tokens))
+		})
+		if len(ids) != 3 || len(got) != 1 || a.store.Block("t", got[0]) == nil {
+			t.Errorf("got %v as the blocks to read of %v, want only the replica's own one of three", got, ids)
+		}
+	})
+}
+
 // cleaned knows a deleted trace that the blocks in the bucket no longer have.
 type cleaned struct {
 	ownFirst

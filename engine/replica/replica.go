@@ -202,6 +202,7 @@ func (r *Replica) Run(ctx context.Context) error {
 	var wg sync.WaitGroup
 	wg.Go(func() { r.reconcile(ctx) })
 	wg.Go(func() { r.followLoss(ctx) })
+	wg.Go(func() { r.coverPeriodically(ctx) })
 	err := r.store.Run(ctx)
 	wg.Wait()
 	if r.cfg.FlushOnShutdown || r.FlushRequested() {
