@@ -190,8 +190,9 @@ func (r *Reconciler) fetch(ctx context.Context, t *transfer, keys []uint64) (cop
 			return copied, errChanged
 		}
 		r.repairs.expect(t, len(keys)+later, r.cfg.Now())
-		batch, began := keys[:min(len(keys), keysPerFetch)], time.Now()
+		batch, began := keys[:min(len(keys), r.repairs.batchSize())], time.Now()
 		left, stored, err := r.fetchBatch(ctx, t, batch)
+		r.repairs.noteBatch(len(batch), time.Since(began))
 		if err != nil {
 			return copied, err
 		}

@@ -102,6 +102,23 @@ func TestALargeCopyIsPacedAndReported(t *testing.T) {
 	})
 }
 
+// On a busy machine, a batch of the usual size takes longer than a call may.
+func TestACopyAdvancesOnASlowMachine(t *testing.T) {
+	withFleet(t, 3, func(f *fleet) {
+		const batch = 1 << 14
+		f.push(batch+1000, "")
+		time.Sleep(2 * time.Second)
+		for _, m := range f.members {
+			m.store.setScanTime(12 * time.Second / copyFactor / batch)
+		}
+		f.kill("n1")
+		f.members["n1"].store.clear()
+		f.start("n1")
+		time.Sleep(2 * time.Minute)
+		f.wantNoneMissing("after two minutes")
+	})
+}
+
 func TestReplicasThatDoNotRespondDoNotBlockAStart(t *testing.T) {
 	withFleet(t, 6, func(f *fleet) {
 		f.kill("n1")

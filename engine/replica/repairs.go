@@ -1,6 +1,7 @@
 package replica
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"sync"
@@ -22,6 +23,28 @@ type repairs struct {
 	done     int               // spans copied since then
 	last     time.Time         // when a transfer last found or copied more than a few spans
 	urgent   time.Time         // when a query last had to wait
+	batch    int               // spans in one call; 0 before the first
+}
+
+// batchTime is the time that a batch should take. It is far below copyTimeout, because a batch that runs out of time
+// is lost, and a busy machine would repeat it forever.
+const batchTime = time.Second
+
+// batchSize returns the number of spans that the next call should fetch.
+func (p *repairs) batchSize() int {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return cmp.Or(p.batch, keysPerFetch)
+}
+
+// noteBatch adapts the size of the batches to a batch that has succeeded or failed after some time.
+func (p *repairs) noteBatch(spans int, took time.Duration) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if spans > fewSpans { // the time of fewer spans is mostly the overhead of a call
+		fits := int64(spans) * int64(batchTime) / int64(max(took, time.Millisecond))
+		p.batch = int(min(max(fits, 2*fewSpans), keysPerFetch))
+	}
 }
 
 // expect notes about how many spans a transfer has yet to copy.
