@@ -23,6 +23,16 @@ func (w *world) recoveryAfterLoss() time.Duration {
 	return recoveryTime + 2*waits.cut + 2*waits.poll
 }
 
+// recoveryOfQueries is longer than recoveryTime after a long outage. A replica then counts the spans that it has held
+// meanwhile only when every querier reads them from the bucket; see docs/decisions/0002.
+func (w *world) recoveryOfQueries() time.Duration {
+	keepLocal, since := w.layout.waits().keepLocal, w.promises.outageSince
+	if !since.IsZero() && time.Since(since) > keepLocal/2 {
+		return max(recoveryTime, min(5*time.Minute, keepLocal)+time.Minute)
+	}
+	return recoveryTime
+}
+
 // The kinds of requests.
 const (
 	writes = iota
@@ -36,6 +46,8 @@ const (
 type promises struct {
 	suspended [2]bool      // by the kind of request: the faults exceed the margin
 	from      [2]time.Time // the end of the recovery
+	// outageSince is the start of the present faults. It is zero while all processes and the bucket work.
+	outageSince time.Time
 }
 
 // holds reports whether a request was certain to succeed.
@@ -56,15 +68,23 @@ func (w *world) reassess() {
 	p := &w.promises
 	beyond := w.isSplit() || w.exceedsMargin(func(n *node) bool { return n.condition != running })
 	suspended := [2]bool{writes: beyond, queries: beyond || w.stores["traces"].condition != bucketUp}
+	recovery := [2]time.Duration{writes: recoveryTime, queries: w.recoveryOfQueries()}
 	for kind := range suspended {
 		if p.suspended[kind] && !suspended[kind] {
-			p.excuse(recoveryTime, kind)
+			p.excuse(recovery[kind], kind)
 		}
 	}
 	p.suspended = suspended
 	// A replica that has just returned may not have caught up.
 	if w.exceedsMargin(func(n *node) bool { return n.condition != running || time.Since(n.backAt) < recoveryTime }) {
-		p.excuse(recoveryTime, writes, queries)
+		p.excuse(recovery[writes], writes)
+		p.excuse(recovery[queries], queries)
+	}
+	switch isSound := !w.facts.wholeSince.IsZero() && w.stores["traces"].condition == bucketUp; {
+	case isSound:
+		p.outageSince = time.Time{}
+	case p.outageSince.IsZero():
+		p.outageSince = time.Now()
 	}
 	w.watch = &watch{doubts: map[series]time.Time{}}
 }
