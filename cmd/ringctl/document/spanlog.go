@@ -34,6 +34,10 @@ func SpanLog(l *ringapi.SpanLog) *render.Document {
 				t.Add(p.ID, "", "", instance, c.Group, "", lag, behind, "")
 				continue
 			}
+			if c.LagUnknown {
+				t.Add(p.ID, fmt.Sprintf("%.1f", p.Rate), p.End, instance, c.Group, "", "unknown", "", "")
+				continue
+			}
 			t.Add(p.ID, fmt.Sprintf("%.1f", p.Rate), p.End, instance, c.Group, c.Offset, c.Lag, behind, model.FormatTime(c.Committed))
 		}
 	}
