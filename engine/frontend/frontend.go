@@ -111,6 +111,7 @@ type Frontend struct {
 	load        querierLoad
 	outstanding outstanding
 	failed      atomic.Uint64           // see FailedQueries
+	searched    atomic.Uint64           // the value of failed when the search of a check last passed
 	outcomes    outcomes.Recorder[bool] // by whether they are metrics queries
 	now         func() time.Time
 	log         *slog.Logger
