@@ -101,6 +101,7 @@ func (w *world) loseBlock(s step) {
 		w.must(err)
 		w.note("  block %s with %d spans is gone", b.id, len(b.spans))
 		w.counts["lost blocks"]++
+		w.lostBlocks = append(w.lostBlocks, b.id)
 		lost(b.spans)
 		for _, s := range b.spans {
 			s.uploadedAt = time.Time{}

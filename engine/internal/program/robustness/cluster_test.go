@@ -84,8 +84,8 @@ func (l *layout) nodes() (nodes []*node, initial int) {
 	return nodes, initial
 }
 
-// retention is short enough for old spans to expire during a history.
-const retention = 8 * time.Hour
+// retention lets traces pause for a day. Spans that are sent with almost this age expire during a history.
+const retention = 26 * time.Hour
 
 // waits are the settings that decide how soon something happens to a span.
 type waits struct{ cut, poll, keepLocal, keepMerged, settle, heartbeat time.Duration }
@@ -127,6 +127,7 @@ ingester:
       zone_awareness_enabled: $aware
       auto_forget_unhealthy_periods: $forget
 querier: {ring: *ring}
+query_frontend: {metrics_max_duration: 48h}
 metrics_generator: {ring: *ring}
 live_store: {ring: *ring, max_block_duration: $cut, complete_block_timeout: $keepLocal}
 backend_worker:

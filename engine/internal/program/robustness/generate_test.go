@@ -163,9 +163,15 @@ func (g *generator) settleCopies() {
 func (g *generator) lastExport() string { return g.exports[len(g.exports)-1] }
 
 func (g *generator) continueTraces() {
-	choose(g, g.pause, g.rest, g.awaitSettling)()
-	g.export("continue=" + choose(g, g.exports...))
-	g.pause()
+	if g.chance(2) { // these traces will have paused for up to a day
+		g.export("age=" + choose(g, "40m", "3h", "24h"))
+		g.awaitSettling()
+		g.export("continue=" + g.lastExport())
+	} else {
+		choose(g, g.pause, g.rest, g.awaitSettling)()
+		g.export("continue=" + choose(g, g.exports...))
+	}
+	choose(g, g.pause, g.rest)()
 }
 
 func (g *generator) markTraces() {

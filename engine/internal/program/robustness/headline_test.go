@@ -1,9 +1,12 @@
 package robustness
 
 import (
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/engine/block"
 )
 
 // The headline of ringctl status must agree with what clients see, in both directions.
@@ -68,6 +71,8 @@ func (w *world) judgeHeadline(n *node, key series, kind int, failure error) (rep
 	since, isDoubted := x.doubts[key]
 	switch {
 	case failure == nil:
+	case slices.ContainsFunc(w.lostBlocks, func(id block.ID) bool { return strings.Contains(failure.Error(), id) }):
+		// The manual says that a single unreadable block shows only while queries keep meeting it.
 	case !isDoubted:
 		if failedAt := time.Now(); serviceOf(w.readHeadline(), kind) == model.Working {
 			x.doubts[key] = failedAt

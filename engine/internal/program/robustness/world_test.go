@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client"
+	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/internal/storage/diskspace"
 	"github.com/ringctl/ringctl/internal/clock"
 )
@@ -42,14 +43,15 @@ type world struct {
 	directories int
 	clocks      clocks
 
-	model    spanModel
-	promises promises
-	watch    *watch
-	facts    facts
-	users    users
-	backups  backups
-	blocks   []storedBlock // that have reached the bucket, oldest first
-	ringctl  *client.Client
+	model      spanModel
+	promises   promises
+	watch      *watch
+	facts      facts
+	users      users
+	backups    backups
+	blocks     []storedBlock // that have reached the bucket, oldest first
+	lostBlocks []block.ID
+	ringctl    *client.Client
 	outcome
 }
 
