@@ -136,7 +136,7 @@ func TestTheFixForALiveStoreThatCannotReadItsPartition(t *testing.T) {
 	o.awaitFinding("unhealthy-member", "live-store-2", "waiting for Kafka at "+silent.Addr().String())
 	countedExactly(t, tr, front)
 	if code, _, stderr := o.try(t.Context(), "partition", "activate", "1", "--yes"); !strings.Contains(stderr, "owner") {
-		t.Fatalf("got exit code %d and %q, want a refusal to activate a partition that nobody reads", code, stderr)
+		t.Fatalf("got exit code %d and %q, want a refusal to activate a partition that no owner reads", code, stderr)
 	}
 
 	admin, err := kadm.NewOptClient(kgo.SeedBrokers(address))
