@@ -22,6 +22,8 @@ type Sign struct {
 	Done, Failed Series
 	// DoneCountsFailures is true if a failed attempt can also raise Done.
 	DoneCountsFailures bool
+	// DoneAtStart is the number of successes that prove nothing, because a process has no work yet when it starts.
+	DoneAtStart float64
 	// Queue is set if Done usually grows within seconds while this gauge is above zero, so that a second reading is
 	// worth the wait. A queue that stands still proves nothing: its entries may need no work.
 	Queue Series
@@ -93,7 +95,7 @@ var lokiSigns = []Sign{
 		Done: series("loki_ingester_chunks_flushed_total"), Failed: series("loki_ingester_chunks_flush_failures_total"),
 		Queue: series("loki_ingester_flush_queue_length"), Source: "pkg/ingester/flush.go"},
 	byStatus(lokiIndexUploads.Metric, Sign{Work: ringapi.WorkUploads, Roles: ingesters, Text: "uploads of the index fail",
-		Per: "component", Source: "pkg/storage/stores/shipper/indexshipper/uploads/table_manager.go"}),
+		Per: "component", DoneAtStart: 1, Source: "pkg/storage/stores/shipper/indexshipper/uploads/table_manager.go"}),
 	byStatus("loki_boltdb_shipper_compact_tables_operation_total", Sign{Work: ringapi.WorkMerges, Roles: compactors,
 		Text: "compactions of the index fail", Source: "pkg/compactor/metrics.go"}),
 	byStatus("loki_compactor_apply_retention_operation_total", Sign{Work: ringapi.WorkRetention, Roles: compactors,

@@ -70,6 +70,8 @@ func TestSignsOfStalledWork(t *testing.T) {
 		{"loki", "old failures", [][]any{{5, 9, 3}, {8, 9, 3}, {8, 9, 0}}, "unknown ok ok"},
 		{"loki", "the queue stands still", [][]any{{5, 9, 3}, {5, 9, 3}, {5, 11, 3}}, "unknown unknown stalled"},
 		{"loki index", "an idle period", [][]any{{5, 0, 5}, {5, 2, 7}, {6, 2, 8}}, "ok stalled ok"},
+		{"loki index", "only the run at the start", [][]any{{1, 2, 3}, {2, 2, 4}}, "stalled ok"},
+		{"loki index", "a later success", [][]any{{2, 2, 4}}, "unknown"},
 		{"mimir head", "failures count as done", [][]any{{9, 2}, {11, 4}, {12, 4}}, "unknown stalled ok"},
 		{"cortex head", "failures do not count as done", [][]any{{9, 20}, {9, 22}, {10, 22}}, "unknown stalled ok"},
 		{"cortex cleanup", "deleted tenants", [][]any{{5, 0, 5}, {5, 2, 7}, {6, 2, 8}}, "ok stalled ok"},

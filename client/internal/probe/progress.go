@@ -215,7 +215,7 @@ func (s *workSample) countedState(m transport.Metrics, sign task, earlier workSa
 		successes -= failed - before.failed
 	}
 	now := workCount{done: done, failed: failed, forgiven: before.forgiven, certain: before.certain}
-	if successes > 0 || (!follows && done > 0) {
+	if (follows && successes > 0) || (!follows && done > sign.DoneAtStart) {
 		now.forgiven, now.certain = failed, follows
 	}
 	s.counters[sign] = now
