@@ -120,6 +120,7 @@ func TestGrafanaCanReadGeneratedSeries(t *testing.T) {
 		f.Routes(api)
 		client := streamingClient(t, f)
 		queries := []string{"{ } | rate() by (.a)", "{ } | compare({ status = error })", "{ } | max_over_time(.a)"}
+		queries = append(queries, "{ } | rate() by (status, name, status)")
 		for range testsize.Of(60) {
 			queries = append(queries, querytest.RandomMetrics(r))
 		}

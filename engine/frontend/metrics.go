@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"math"
 	"net/http"
+	"slices"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
 	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/engine/query/eval"
 	"github.com/ringctl/ringctl/engine/query/metrics"
 )
 
@@ -157,7 +159,21 @@ func (s *session) finishMetrics(plan *metrics.Plan, r *result, memory responseMe
 	if err != nil {
 		return nil, err
 	}
+	for i := range answer.Series {
+		answer.Series[i].Labels = withoutRepeats(answer.Series[i].Labels)
+	}
 	return &metricsResult{result: r, SeriesSet: answer, missing: gap.Summary(append(r.AllGaps(), answer.Lacks...))}, nil
+}
+
+// withoutRepeats returns the labels of a series with each key once, although by() may name an attribute twice. Grafana
+// finds the column of a label by its key.
+func withoutRepeats(labels []eval.Attribute) []eval.Attribute {
+	for i := len(labels) - 1; i > 0; i-- {
+		if slices.ContainsFunc(labels[:i], func(a eval.Attribute) bool { return a.Key == labels[i].Key }) {
+			labels = slices.Concat(labels[:i], labels[i+1:])
+		}
+	}
+	return labels
 }
 
 // encodeRange sends a tempopb.QueryRangeResponse. Steps without a value are omitted.
