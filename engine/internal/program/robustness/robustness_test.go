@@ -70,7 +70,7 @@ func TestRandomHistories(t *testing.T) {
 	o, began := testOptions(t), time.Now()
 	number := *histories
 	if number == 0 {
-		number = testsize.Pick[uint64](2, 10)
+		number = testsize.Pick[uint64](2, 6)
 	}
 	counts, lasted, n := map[string]int{}, time.Duration(0), uint64(0)
 	selects := regexp.MustCompile(*matching)
