@@ -37,7 +37,7 @@ func (s *session) runJobs(ctx context.Context, plan *jobPlan, m *merger, querier
 		d.start(ctx)
 		select {
 		case i := <-d.done:
-			if err := d.end(i); err != nil {
+			if err := d.end(ctx, i); err != nil {
 				return err
 			}
 		case <-ticker.C:
@@ -90,13 +90,13 @@ func (d *dispatcher) start(ctx context.Context) {
 }
 
 // end passes a job that has ended to the merger, unless it will run again.
-func (d *dispatcher) end(i int) error {
+func (d *dispatcher) end(ctx context.Context, i int) error {
 	d.running--
 	if d.plan.jobs[i].Waits == query.WaitsUncovered && d.m.jobs[i].hasWaited() {
 		d.stopped = errWaited
 	}
 	if d.plan.jobs[i].Recent && d.stopped == nil && d.m.jobs[i].err == nil {
-		d.stopped = d.checkReplicas(i)
+		d.stopped = d.checkReplicas(ctx, i)
 	}
 	if d.stopped != nil || d.width > 1 && d.m.jobs[i].lackedMemory() {
 		for _, cancel := range d.cancels {
@@ -116,7 +116,7 @@ func (d *dispatcher) end(i int) error {
 }
 
 // checkReplicas returns an error if the response of a job for the replicas shows that the plan does not hold.
-func (d *dispatcher) checkReplicas(i int) error {
+func (d *dispatcher) checkReplicas(ctx context.Context, i int) error {
 	job := &d.m.jobs[i]
 	if err := d.s.checkOverdue(d.plan, job); err != nil || i > 0 {
 		return err
@@ -124,7 +124,7 @@ func (d *dispatcher) checkReplicas(i int) error {
 	if err := d.plan.checkLate(job.response); err != nil {
 		return err
 	}
-	return d.s.checkContinued(d.plan, job.response, d.queriers)
+	return d.s.checkContinued(ctx, d.plan, job.response, d.queriers)
 }
 
 // merger merges the responses of jobs in the order of the jobs, so that partial results begin with the newest data and

@@ -99,14 +99,14 @@ func (c *continuation) check(w timeRange, skew int64, leaveOut bool) *query.Open
 
 // checkContinued takes the response of the first job in the first round. It returns errContinued if one of its open
 // traces is continued.
-func (s *session) checkContinued(p *jobPlan, response *query.Response, queriers []string) error {
+func (s *session) checkContinued(ctx context.Context, p *jobPlan, response *query.Response, queriers []string) error {
 	c, open := p.continuation, response.Open
 	if c == nil || p.late.continued {
 		return nil
 	}
 	response.Open = query.OpenTraces{}
 	l := &locator{s: s, plan: p, queriers: queriers, response: response}
-	found, err := l.locate(lookup{open.All(), c.far}, lookup{open.Held, c.boundary})
+	found, err := l.locate(ctx, lookup{open.All(), c.far}, lookup{open.Held, c.boundary})
 	if err != nil {
 		return err
 	}
@@ -114,7 +114,7 @@ func (s *session) checkContinued(p *jobPlan, response *query.Response, queriers 
 		return errContinued
 	}
 	inBoundary := found[1].traces()
-	if found, err = l.locate(lookup{inBoundary, c.recent}); err != nil {
+	if found, err = l.locate(ctx, lookup{inBoundary, c.recent}); err != nil {
 		return err
 	}
 	if len(found[0].traces()) < len(inBoundary) {
@@ -124,14 +124,14 @@ func (s *session) checkContinued(p *jobPlan, response *query.Response, queriers 
 }
 
 // runContinued runs the steps 2 and 3 of the second round. The merger has the result of step 1.
-func (s *session) runContinued(p *jobPlan, m *merger, queriers []string) error {
+func (s *session) runContinued(ctx context.Context, p *jobPlan, m *merger, queriers []string) error {
 	c, old := p.continuation, slices.Concat(p.continuation.boundary, p.continuation.far)
 	var open []trace.ID
 	if m.sum != nil {
 		open, m.sum.Open = m.sum.Open.All(), query.OpenTraces{}
 	}
 	l := &locator{s: s, plan: p, queriers: queriers, response: m.sum, mustKnow: true}
-	found, err := l.locate(lookup{open, old})
+	found, err := l.locate(ctx, lookup{open, old})
 	if err != nil {
 		return err
 	}
@@ -152,7 +152,7 @@ func (s *session) runContinued(p *jobPlan, m *merger, queriers []string) error {
 	}
 	p.unshared = len(p.jobs) - shares
 	m.jobs = append(m.jobs, make([]jobResult, len(p.jobs)-len(m.jobs))...)
-	return s.runJobs(s.ctx, p, m, queriers)
+	return s.runJobs(ctx, p, m, queriers)
 }
 
 // jobForOpenTraces returns a job like the first one, for the traces that it has left out. blocks has their old spans.
@@ -198,10 +198,10 @@ type lookupJob struct {
 }
 
 // locate runs some lookups at once, and returns the result of each.
-func (l *locator) locate(lookups ...lookup) ([]locations, error) {
+func (l *locator) locate(ctx context.Context, lookups ...lookup) ([]locations, error) {
 	shares, memory := l.plan.continuation.shares, l.s.results.Part()
 	defer memory.Release()
-	ctx, cancel := context.WithCancel(budget.NewContext(l.s.ctx, memory))
+	ctx, cancel := context.WithCancel(budget.NewContext(ctx, memory))
 	defer cancel()
 	found, done, running := make([]locations, len(lookups)), make(chan *lookupJob, len(lookups)*len(shares)), 0
 	for i, x := range lookups {

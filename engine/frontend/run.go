@@ -106,7 +106,7 @@ func (s *session) runRound(req query.Request, w timeRange, late lateness) (*resu
 	m := &merger{ctx: s.ctx, req: &req, jobs: make([]jobResult, len(plan.jobs))}
 	err := s.runJobs(s.ctx, &plan, m, queriers)
 	if err == nil && plan.continuation != nil && late.continued {
-		err = s.runContinued(&plan, m, queriers)
+		err = s.runContinued(s.ctx, &plan, m, queriers)
 	}
 	switch {
 	case errors.Is(err, errContinued):
