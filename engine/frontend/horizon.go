@@ -7,7 +7,7 @@ import (
 	"github.com/ringctl/ringctl/engine/gap"
 )
 
-// completionRange is how far back the tag lookups of Grafana's editor reach if they have no time range.
+// completionRange limits the tag lookups of Grafana's editor that have no time range.
 const completionRange = time.Hour
 
 // horizon bounds the age of the blocks that a request without a start reads. The zero value is no bound.

@@ -41,7 +41,7 @@ func Locate(ctx context.Context, job *query.Job, blocks BlockOpener) (*query.Res
 // probably passes by chance, and the IDs of the row group must be read anyway.
 const maxFiltered = 64
 
-// locateInBlock returns those of some ascending traces that a block has.
+// locateInBlock returns the given trace IDs that a block has. The IDs must ascend.
 func locateInBlock(ctx context.Context, block columnar.Source, ids []trace.ID) ([]trace.ID, error) {
 	wantedIn := func(s columnar.Segment) []trace.ID {
 		return dedup.IDRange{First: s.Info().MinID, Last: s.Info().MaxID}.Select(ids)
