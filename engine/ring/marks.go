@@ -19,6 +19,14 @@ const (
 	MarkZones = 0x7a6f6e65
 	// MarkFactor is the replication factor in the configuration of the instance, see [Config].FollowsFactor.
 	MarkFactor = 0x66616374
+	// MarkDisk, MarkRecord, MarkHeld and MarkCopies are the record of a replica's disk: its ID, the version of the record,
+	// the times of the spans that are not in the bucket, and how these are replicated.
+	MarkDisk   = 0x6469736b
+	MarkRecord = 0x72656364
+	MarkHeld   = 0x68656c64
+	MarkCopies = 0x63707973
+	// MarkCopied identifies the absent disks since whose departure the replica has copied from all other replicas.
+	MarkCopied = 0x63706964
 )
 
 // The values of [MarkZones]: the zone awareness in the configuration of an instance.
@@ -30,7 +38,8 @@ const (
 // MarkName returns the name of a key of [Instance.Versions], or else its number.
 func MarkName(key uint64) string {
 	names := map[uint64]string{MarkStopping: "stopping", MarkDrained: "drained", MarkExcluded: "excluded", MarkNew: "new", MarkZones: "zones"}
-	names[MarkFactor] = "factor"
+	names[MarkFactor], names[MarkDisk], names[MarkRecord] = "factor", "disk", "record"
+	names[MarkHeld], names[MarkCopies], names[MarkCopied] = "held", "copies", "copied"
 	if name, ok := names[key]; ok {
 		return name
 	}

@@ -46,6 +46,9 @@ type Node struct {
 	CannotStore map[string]string `json:"cannotStore,omitempty"`
 	// LostSpans describes acknowledged spans that it has lost and no replica has, until an operator accepts that.
 	LostSpans string `json:"lostSpans,omitempty"`
+	// Absent are the disks with spans that its queries cannot read. KeepsRecords says that the list covers all rings.
+	Absent       []Absence `json:"absent,omitempty"`
+	KeepsRecords bool      `json:"keepsRecords,omitempty"`
 	// FillingDisks are those of its disks that are full, or will be within three days.
 	FillingDisks []Disk `json:"fillingDisks,omitempty"`
 	// Risks lists conditions that will cost data or stop the process from working.
@@ -100,6 +103,8 @@ type NodeRequest struct {
 	Release string `json:"release,omitempty"`
 	// Flush makes it upload all recent data at its shutdown, whatever its configuration says.
 	Flush bool `json:"flush,omitempty"`
+	// Forget gives up disks, and with them the spans that no other disk has.
+	Forget *ForgetDisks `json:"forget,omitempty"`
 	// Ping requests [Node].Unreached.
 	Ping *PingQuery `json:"ping,omitempty"`
 	// Blocks requests [Node].UnknownBlocks.

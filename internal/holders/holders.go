@@ -1,0 +1,141 @@
+// Package holders decides from the records of disks whether acknowledged spans may be out of reach. tempod and ringctl
+// share these rules, so that ringctl announces exactly the losses that tempod then records.
+//
+// docs/decisions/0032-absent-replicas.md explains the design.
+package holders
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/humanize"
+)
+
+// The values of [ringapi.Holder].Ring.
+const (
+	Ingesters  = "ingester"
+	LiveStores = "live-store"
+	Kafka      = "kafka"
+)
+
+// Overlaps reports whether a holder may have spans between two times.
+func Overlaps(h *ringapi.Holder, from, to time.Time) bool {
+	return !h.From.After(to) && !h.To.Before(from)
+}
+
+// Quorum returns the holders with which h may have all copies of a span, including h. It returns nil if every span of h
+// also has a copy on a disk outside away.
+//
+// For example, with three replicas for each key, two of them have acknowledged each span, so Copies is 2. One absent
+// disk is then no quorum. Two are a quorum if their times overlap, unless the copies were in different zones and both
+// disks are in one zone. Any disks may have shared keys, because the ring may have changed since.
+func Quorum(h *ringapi.Holder, away []ringapi.Holder) []ringapi.Holder {
+	for size := max(h.Copies, 1); size <= len(away); size++ {
+		group, places := []ringapi.Holder{*h}, map[string]bool{placeOf(h, h): true}
+		if size == 1 {
+			return group
+		}
+		larger := false
+		for i := range away {
+			other := &away[i]
+			if other.Disk == h.Disk || !mayShare(h, other) {
+				continue
+			}
+			if other.Copies > size {
+				larger = true
+			} else if place := placeOf(other, h); place != placeOf(h, h) {
+				group, places[place] = append(group, *other), true
+			}
+		}
+		if len(places) >= size {
+			return group
+		}
+		if !larger {
+			break
+		}
+	}
+	return nil
+}
+
+func mayShare(a, b *ringapi.Holder) bool {
+	return a.Ring == b.Ring && a.Partition == b.Partition && Overlaps(a, b.From, b.To)
+}
+
+// placeOf returns the unit that has at most one copy of a span which two holders share.
+func placeOf(h, other *ringapi.Holder) string {
+	if h.ZoneAware && other.ZoneAware && h.Zone != "" {
+		return "zone " + h.Zone
+	}
+	return "disk " + h.Disk
+}
+
+// Lost returns those of some disks that may have the only copies of spans, if none of the disks returns.
+func Lost(gone []ringapi.Holder) (lost []ringapi.Holder) {
+	for i := range gone {
+		if h := &gone[i]; !h.InKafka && h.State != ringapi.HolderUploaded && Quorum(h, gone) != nil {
+			lost = append(lost, *h)
+		}
+	}
+	return lost
+}
+
+// Extent describes the spans of some holders, such as "from 2030-01-02 10:00 to 10:20 UTC, for up to 50 % of the keys".
+func Extent(all ...ringapi.Holder) string {
+	from, to, percent := all[0].From, all[0].To, 0
+	for _, h := range all {
+		from, to = slices.MinFunc([]time.Time{from, h.From}, time.Time.Compare),
+			slices.MaxFunc([]time.Time{to, h.To}, time.Time.Compare)
+		percent += h.KeysPercent
+	}
+	const dayAndTime = "2006-01-02 15:04"
+	from, to = from.UTC(), to.UTC()
+	end := to.Format(dayAndTime)
+	if from.Format(time.DateOnly) == to.Format(time.DateOnly) {
+		end = to.Format("15:04")
+	}
+	text := fmt.Sprintf("from %s to %s UTC", from.Format(dayAndTime), end)
+	switch first := all[0]; {
+	case first.Ring != Ingesters && !slices.ContainsFunc(all, func(h ringapi.Holder) bool {
+		return h.Ring != first.Ring || h.Partition != first.Partition
+	}):
+		return fmt.Sprintf("%s, in partition %d", text, first.Partition)
+	case percent > 0: // each lost key is on at least as many of the disks as it has copies
+		copies := slices.MinFunc(all, func(a, b ringapi.Holder) int { return a.Copies - b.Copies }).Copies
+		copies = max(1, min(copies, len(all)))
+		return fmt.Sprintf("%s, for up to %d %% of the keys", text, min(100, (percent+copies-1)/copies))
+	}
+	return text
+}
+
+// Names returns the names of some absences, sorted and each once.
+func Names(all []ringapi.Absence) (names []string) {
+	for i := range all {
+		names = append(names, all[i].Name)
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// Of returns the records of some absences.
+func Of(all []ringapi.Absence) (records []ringapi.Holder) {
+	for i := range all {
+		records = append(records, all[i].Holder)
+	}
+	return records
+}
+
+// Describe names some absent disks, and the spans that depend on them.
+func Describe(all []ringapi.Absence) string {
+	return fmt.Sprintf("%s, with spans %s", humanize.List(Names(all), 5), Extent(Of(all)...))
+}
+
+// GiveUp returns the request that forgets some disks, whatever that loses.
+func GiveUp(all []ringapi.Absence) ringapi.ForgetDisks {
+	req := ringapi.ForgetDisks{Versions: map[string]int64{}, AcceptLoss: true}
+	for i := range all {
+		req.Versions[all[i].Disk] = all[i].Version
+	}
+	return req
+}
