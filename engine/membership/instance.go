@@ -29,6 +29,8 @@ type Instance struct {
 	unregister atomic.Bool
 	readyOnce  atomic.Bool // the instance was ready before
 	state      atomic.Pointer[instanceState]
+	marks      atomic.Pointer[map[uint64]uint64]
+	newMarks   chan struct{}
 }
 
 // request is an action for the loop.
@@ -52,7 +54,7 @@ func New(cfg Config, store kv.Store, log *slog.Logger, reg prometheus.Registerer
 	i := &Instance{
 		Watcher: w, cfg: cfg, store: w.store, log: log.With("ring", cfg.Key, "instance", cfg.ID),
 		rng:      rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64())),
-		requests: make(chan request), stopped: make(chan struct{}),
+		requests: make(chan request), stopped: make(chan struct{}), newMarks: make(chan struct{}, 1),
 	}
 	i.unregister.Store(cfg.UnregisterOnShutdown)
 	i.state.Store(&instanceState{cfg: &i.cfg})
@@ -86,6 +88,17 @@ func (i *Instance) Leave(ctx context.Context) error { return i.send(ctx, leave{}
 
 // SetUnregister overrides the configured UnregisterOnShutdown.
 func (i *Instance) SetUnregister(on bool) { i.unregister.Store(on) }
+
+// SetMarks publishes further keys in [ring.Instance].Versions, in place of those of the last call. It returns at once.
+//
+// Not for use outside this module.
+func (i *Instance) SetMarks(marks map[uint64]uint64) {
+	i.marks.Store(&marks)
+	select {
+	case i.newMarks <- struct{}{}:
+	default:
+	}
+}
 
 func (i *Instance) send(ctx context.Context, action any) error {
 	r := request{action: action, done: make(chan error, 1)}
@@ -143,6 +156,8 @@ func (i *Instance) loop(ctx context.Context) {
 			return
 		case r := <-i.requests:
 			r.done <- i.apply(ctx, r.action)
+		case <-i.newMarks:
+			timer.Reset(0)
 		case <-timer.C:
 			err := i.apply(ctx, tick{})
 			if err != nil && ctx.Err() == nil {
@@ -208,8 +223,11 @@ func retryConflicts(ctx context.Context, write func() error) error {
 
 // apply executes an action in a compare-and-swap, and then logs its events and saves the tokens.
 func (i *Instance) apply(ctx context.Context, action any) error {
-	before := i.state.Load()
-	next, e := *before, effect{}
+	before := *i.state.Load()
+	if marks := i.marks.Load(); marks != nil {
+		before.marks = *marks
+	}
+	next, e := before, effect{}
 	err := i.store.CAS(ctx, i.cfg.Key, func(in *ring.Desc) (*ring.Desc, bool, error) {
 		if in == nil {
 			in = &ring.Desc{}

@@ -43,6 +43,7 @@ type instanceState struct {
 	drained    bool  // since readOnlyAt
 	stopping   int64 // Unix seconds of the request to stop; 0 for none
 	choice     choice
+	marks      map[uint64]uint64 // see Instance.SetMarks
 
 	heartbeat     int64     // timestamp of the last written entry; 0 for none
 	activeSince   time.Time // start of phaseActive

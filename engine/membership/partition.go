@@ -41,7 +41,7 @@ func NewPartition(cfg PartitionConfig, store kv.Store, log *slog.Logger, reg pro
 	}
 	p := &Partition{PartitionWatcher: w, cfg: cfg,
 		log: log.With("ring", cfg.Key, "partition", cfg.Partition, "owner", cfg.OwnerID)}
-	p.state.cfg = &p.cfg
+	p.state.cfg, p.state.saved = &p.cfg, loadPartition(cfg.StateFile, cfg.Partition)
 	marked, err := hasMarker(cfg.MarkerFile)
 	if err != nil {
 		return nil, fmt.Errorf("own partition %d: %w", cfg.Partition, err)
@@ -103,6 +103,9 @@ func (p *Partition) ChangeState(ctx context.Context, to partition.State) error {
 // be INACTIVE, and every querier must read its data from blocks.
 func (p *Partition) Retire() { p.retired.Store(true) }
 
+// Retired reports whether Retire was called.
+func (p *Partition) Retired() bool { return p.retired.Load() }
+
 // Run creates the partition or waits for it, registers the owner and reconciles the ring until ctx is done.
 // Then it removes the owner, if so configured.
 func (p *Partition) Run(ctx context.Context) error {
@@ -131,6 +134,7 @@ func (p *Partition) loop(ctx context.Context) {
 		}
 		p.reconcile(ctx, reconcileMain, partitionState.reconcile)
 		p.reconcile(ctx, reconcileOther, partitionState.cleanUp)
+		p.save(false)
 		timer.Reset(p.awaitReadable(ctx, p.cfg.PollInterval))
 	}
 }
@@ -162,6 +166,10 @@ func (p *Partition) reconcile(ctx context.Context, kind string, step partitionSt
 func (p *Partition) stop(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, stopTimeout)
 	defer cancel()
+	if current, ok := p.Current(); ok {
+		p.state.last = current
+	}
+	p.save(p.retired.Load() || p.prepared.Load())
 	if err := retryConflicts(ctx, func() error { return p.apply(ctx, partitionState.removeSelf) }); err != nil {
 		return fmt.Errorf("ring %q: remove owner %s of partition %d: %w (to remove it manually: ringctl partition owner remove)",
 			p.cfg.Key, p.cfg.OwnerID, p.cfg.Partition, err)

@@ -51,6 +51,8 @@ type PartitionConfig struct {
 	// MarkerFile stores across restarts that a downscale is prepared, see [Partition.PrepareDownscale].
 	// Empty: not stored.
 	MarkerFile string
+	// StateFile keeps an INACTIVE state and a lock for the case that the ring is lost. Empty: not stored.
+	StateFile string
 }
 
 // DefaultPartitionConfig returns Tempo's defaults: one owner for 10 s, a reconciliation every 5 s, deletion

@@ -20,6 +20,7 @@ type partitionState struct {
 
 	seen          bool                // the partition was in the ring before
 	last          partition.Partition // as last seen
+	saved         savedPartition      // the content of the state file
 	owned         bool                // the owner entry was written before
 	missingLogged bool                // the missing partition was logged
 	wakes         bool                // the partition has been INACTIVE since the start, and is to be activated
@@ -106,8 +107,11 @@ func (s *partitionState) ensurePartition(d *partition.Desc, now time.Time, e *ef
 	if _, err := partition.AddPartition(d, id, state, now); err != nil {
 		return false, err
 	}
+	if !s.seen && s.saved.isSet() {
+		s.saved.restore(d, now)
+	}
 	e.changed = true
-	e.record(EventCreated, partitionLabel(id), "state", state.String())
+	e.record(EventCreated, partitionLabel(id), "state", d.Partitions[id].State.String())
 	return true, nil
 }
 

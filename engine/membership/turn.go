@@ -84,6 +84,7 @@ func stopRequested(r *ring.Ring, id string) int64 {
 // versions returns the versions that the entry publishes.
 func (m *instanceState) versions() map[uint64]uint64 {
 	v := map[uint64]uint64{ring.MarkStopping: uint64(m.stopping), ring.MarkNew: m.choice.order}
+	maps.Copy(v, m.marks)
 	if m.drained {
 		v[ring.MarkDrained] = uint64(m.readOnlyAt)
 	}

@@ -69,6 +69,9 @@ var RingTable = []RingSpec{
 		Own: func(c *Config, p *membership.PartitionConfig) {
 			p.Partition, p.RemoveOwnerOnShutdown = int32(c.LiveStore.Partition), c.LiveStore.RemoveOwner
 			p.MarkerFile = filepath.Join(c.Storage.Trace.WAL.Path, "prepared-downscale")
+			if c.Clustered() {
+				p.StateFile = filepath.Join(c.Storage.Trace.WAL.Path, "partition-state")
+			}
 		}},
 	{Name: RingGenerators, Key: "metrics-generator-partitions", Title: "Metrics-generator partitions", Path: "/partition/ring", Config: "metrics_generator.partition_ring",
 		Partitions: func(c *Config) *PartitionRingConfig { return &c.Generator.PartitionRing }, Owners: RingGenerator,
