@@ -2367,6 +2367,8 @@ components:
                 type: string
               ring:
                 type: string
+              state:
+                type: string
               to:
                 type: string
             required:
@@ -2391,6 +2393,59 @@ components:
     Node:
       additionalProperties: false
       properties:
+        absent:
+          items:
+            additionalProperties: false
+            properties:
+              copies:
+                type: integer
+              disk:
+                type: string
+              from:
+                type: string
+              gossip:
+                type: string
+              inKafka:
+                type: boolean
+              inRing:
+                type: boolean
+              instance:
+                type: string
+              keysPercent:
+                type: integer
+              name:
+                type: string
+              needed:
+                type: boolean
+              partition:
+                maximum: 2.147483647e+09
+                minimum: -2.147483648e+09
+                type: integer
+              ring:
+                type: string
+              state:
+                type: string
+              to:
+                type: string
+              uploadedAt:
+                type: string
+              version:
+                type: integer
+              zone:
+                type: string
+              zoneAware:
+                type: boolean
+            required:
+              - disk
+              - version
+              - state
+              - ring
+              - instance
+              - name
+            type: object
+          type:
+            - "null"
+            - array
         admission:
           additionalProperties: false
           properties:
@@ -2545,6 +2600,8 @@ components:
           type:
             - "null"
             - array
+        keepsRecords:
+          type: boolean
         leases:
           items:
             additionalProperties: false

@@ -51,6 +51,9 @@ type Config struct {
 	Concurrency int
 	// Interval is the time between two polls of the log. Default 1s.
 	Interval time.Duration
+	// NoteDeleted records that Kafka has deleted the records before an offset too early. from and to bound the times at
+	// which they were written. The builder goes on only after it has succeeded. It may be nil.
+	NoteDeleted func(ctx context.Context, partition int32, offset int64, from, to time.Time) error
 }
 
 // Builder builds blocks. Safe for concurrent use.
@@ -207,6 +210,13 @@ func (b *Builder) build(ctx context.Context, partition int32, s spanlog.Partitio
 	first, err := r.Next(ctx)
 	if err != nil {
 		return due, err
+	}
+	if s.Lost() > 0 && b.cfg.NoteDeleted != nil {
+		// The last commit may be a whole section later than the first record that it has left.
+		from := time.Unix(s.Built[max(0, len(s.Built)-3)].Unix, 0)
+		if err := b.cfg.NoteDeleted(ctx, partition, s.Begin, from, first.Section.Began); err != nil {
+			return due, err
+		}
 	}
 	for progress, lost := s.Built, s.Lost(); b.cfg.Owns(partition); lost = 0 {
 		b.reads(first.Section)

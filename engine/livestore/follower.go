@@ -90,6 +90,9 @@ func NewFollower(cfg FollowerConfig, spans Log, log *slog.Logger, reg prometheus
 	return f, nil
 }
 
+// Store returns the store of the follower.
+func (f *Follower) Store() *recent.Store { return f.store }
+
 // Run follows the log until ctx ends, then closes the store.
 func (f *Follower) Run(ctx context.Context) error {
 	var running sync.WaitGroup

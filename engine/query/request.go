@@ -75,6 +75,21 @@ type Request struct {
 // must not change.
 const OtherView = "the querier and the replica do not know the same ring yet"
 
+// TimeRange returns the time that the request covers, in Unix nanoseconds. An end of 0 is open.
+func (q *Request) TimeRange() (start, end int64) {
+	switch {
+	case q.Search != nil:
+		return q.Search.Start, q.Search.End
+	case q.Metrics != nil:
+		return q.Metrics.Start, q.Metrics.End
+	case q.Tags != nil:
+		return q.Tags.Start, q.Tags.End
+	case q.TagValues != nil:
+		return q.TagValues.Start, q.TagValues.End
+	}
+	return 0, 0
+}
+
 // CountOnce reports whether the request is divided between replicas by the tokens of traces, so that one replica evaluates all
 // spans of a trace.
 func (q *Request) CountOnce() bool { return q.Metrics != nil || q.WholeTraces }

@@ -179,6 +179,7 @@ type Store struct {
 	complete   time.Time // see CompleteSince
 	loss       atomic.Pointer[Loss]
 	times      logTimes
+	onArrival  func(from, to time.Time) // nil for none
 	setAside   setAside
 	waited     waitedTenants
 
@@ -433,6 +434,7 @@ func (s *Store) addToHead(t *tenantState, otlp []byte, isCopy bool, floor uint64
 	full, times := s.isFull(t.head), t.head.timesFrom(first)
 	t.mu.Unlock()
 	s.noteTimes(times)
+	s.noteArrival(times)
 	s.m.spans.Add(float64(spans))
 	s.m.rejected.Add(float64(rejected))
 	if full {

@@ -14,6 +14,9 @@ import (
 )
 
 // departure is an instance that has left the ring without a drain, so that queries no longer read its recent spans.
+//
+// Whether it has taken all copies of a span with it is decided from the record of its disk, in package register. The
+// guesses hadSoleCopies and leftWith serve only for instances of earlier releases, which keep no record.
 type departure struct {
 	id, zone string
 	at       time.Time
@@ -43,6 +46,7 @@ func (c *core) noteDepartures(before *ring.Ring, now time.Time) {
 		}
 		// An instance without heartbeats was forgotten by an operator, who has accepted the loss of its spans.
 		stopped := i.ID != c.id && len(i.Tokens) > 0 && i.IsHealthy(ring.Reporting, before.Config().HeartbeatTimeout, now)
+		stopped = stopped && i.Versions[ring.MarkDisk] == 0 // otherwise queriers have its record
 		d.hadSoleCopies = stopped && (before.PublishedFactor() == 1 || c.thin.copies == 1)
 		if stopped && before.PublishedFactor() > 1 {
 			d.leftWith = c.leftWith(&i, before)
@@ -156,7 +160,8 @@ func (r *Reconciler) checkDepartures(ctx context.Context, tenantID string) error
 }
 
 // MissesPeers reports whether this replica was one of several before its restart, and has seen none of the others
-// since. That ends when the spans that they had then would be in blocks.
+// since. That ends when the spans that they had then would be in blocks. It serves only for peers of earlier
+// releases, which keep no record of their disks.
 func (r *Reconciler) MissesPeers() bool {
 	return decide(r, func(c *core, now time.Time) bool {
 		return c.hadPeers && !c.metPeers && now.Sub(c.changed) <= c.blocksAfter

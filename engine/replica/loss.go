@@ -75,18 +75,7 @@ func (r *Replica) followLoss(ctx context.Context) {
 
 // lossGaps returns a gap if lost spans may belong to the result of a request.
 func (r *Replica) lossGaps(q *query.Request) []gap.Gap {
-	var start, end int64
-	switch {
-	case q.Search != nil:
-		start, end = q.Search.Start, q.Search.End
-	case q.Metrics != nil:
-		start, end = q.Metrics.Start, q.Metrics.End
-	case q.Tags != nil:
-		start, end = q.Tags.Start, q.Tags.End
-	case q.TagValues != nil:
-		start, end = q.TagValues.Start, q.TagValues.End
-	}
-	if loss := r.Lost(); loss != nil && loss.Touches(start, end) {
+	if loss := r.Lost(); loss != nil && loss.Touches(q.TimeRange()) {
 		return []gap.Gap{gap.New(gap.Unreadable, "recent spans of %s: %s; see: ringctl doctor", r.cfg.ID, loss)}
 	}
 	return nil

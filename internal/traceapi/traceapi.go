@@ -108,7 +108,7 @@ type LossList struct {
 	Missing []string `json:"missing,omitempty"`
 }
 
-// Loss describes acknowledged spans that damage to the disk of a replica has destroyed, and that no other replica has.
+// Loss describes acknowledged spans that no replica has, because a disk is damaged or gone.
 type Loss struct {
 	Instance string `json:"instance"`
 	Ring     string `json:"ring"`
@@ -116,7 +116,17 @@ type Loss struct {
 	From  time.Time `json:"from"`
 	To    time.Time `json:"to"`
 	Bytes int64     `json:"bytes"` // that were damaged
+	// State is [LossAbsent] or [LossGivenUp]. It is empty for a damaged disk.
+	State string `json:"state,omitempty"`
 }
+
+// The states of a [Loss].
+const (
+	// LossAbsent means that the disk is in no ring. The spans are back if the disk returns.
+	LossAbsent = "absent"
+	// LossGivenUp means that an operator has forgotten the disk, so results lack the spans without a mark.
+	LossGivenUp = "given-up"
+)
 
 // AcceptRequest accepts the losses of an instance.
 type AcceptRequest struct {

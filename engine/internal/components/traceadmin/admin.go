@@ -36,6 +36,7 @@ type API struct {
 	Guard       Guard
 	Traces      Traces   // needed for the routes only
 	Replicas    Replicas // likewise
+	Disks       Disks    // nil outside a cluster
 	MultiTenant bool
 	// OpenRedaction permits the redaction call without a credential, because tempo-cli cannot send one.
 	OpenRedaction bool

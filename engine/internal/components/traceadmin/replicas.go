@@ -114,7 +114,9 @@ func lossesOf(inspections []inspection) traceapi.LossList {
 }
 
 func (a *API) listLosses(r *http.Request, _ caller) (any, error) {
-	return lossesOf(a.inspect(r.Context(), a.Replicas.All(), &peerpb.InspectRequest{})), nil
+	list := lossesOf(a.inspect(r.Context(), a.Replicas.All(), &peerpb.InspectRequest{}))
+	list.Losses = append(list.Losses, a.lossesOfDisks()...)
+	return list, nil
 }
 
 // acceptLosses ends the marking of results for the losses of one instance, and returns them.
@@ -136,7 +138,14 @@ func (a *API) acceptLosses(r *http.Request, c caller) (any, error) {
 			rec.After += fmt.Sprintf("%s lost %d bytes from %s to %s; ", l.Ring, l.Bytes,
 				l.From.Format(time.RFC3339), l.To.Format(time.RFC3339))
 		}
-		switch {
+		givenUp, err := a.giveUpDisks(ctx, id)
+		for _, l := range givenUp {
+			rec.After += fmt.Sprintf("%s %s is given up with spans from %s to %s; ", l.Ring, l.Instance,
+				l.From.Format(time.RFC3339), l.To.Format(time.RFC3339))
+		}
+		switch list.Losses = append(list.Losses, givenUp...); {
+		case err != nil:
+			return unavailable(err)
 		case len(list.Losses) > 0:
 			return nil
 		case len(list.Missing) > 0:

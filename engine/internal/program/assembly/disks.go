@@ -10,6 +10,7 @@ import (
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/bucket"
 	"github.com/ringctl/ringctl/engine/bucket/local"
+	"github.com/ringctl/ringctl/engine/internal/components/register"
 	"github.com/ringctl/ringctl/engine/internal/program/config"
 	"github.com/ringctl/ringctl/engine/internal/storage/diskspace"
 	"github.com/ringctl/ringctl/engine/internal/storage/retention"
@@ -61,7 +62,8 @@ func (e *Engine) openDisks() error {
 		return fmt.Errorf("%s: the file system of %s does not report its size; use max_stored_bytes instead",
 			minFreeKey, folder.Root())
 	}
-	e.bucket = e.disks.blocks.Spending(e.bucket, "~marks/", "~cluster/", "overrides/", retention.Prefix)
+	e.bucket = e.disks.blocks.Spending(e.bucket, "~marks/", "~cluster/", "overrides/", retention.Prefix,
+		register.Prefix)
 	if e.cfg.Has(config.TargetWorker) {
 		e.services = append(e.services, e.removeUnfinished(folder))
 	}

@@ -13,6 +13,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -28,6 +30,7 @@ import (
 	"github.com/ringctl/ringctl/engine/distributor"
 	"github.com/ringctl/ringctl/engine/frontend"
 	"github.com/ringctl/ringctl/engine/generator"
+	"github.com/ringctl/ringctl/engine/internal/components/register"
 	"github.com/ringctl/ringctl/engine/internal/program/config"
 	"github.com/ringctl/ringctl/engine/internal/storage/sharedbucket"
 	"github.com/ringctl/ringctl/engine/internal/storage/tracemarks"
@@ -71,6 +74,8 @@ type Engine struct {
 	spans       *spanlog.Client // nil without the Kafka write path
 	catalog     *catalog.Catalog
 	marks       *tracemarks.Store
+	register    *register.Register    // nil outside a cluster
+	stray       atomic.Pointer[error] // see checkLivingCluster
 	peers       *peer.Client
 	querier     *querier.Querier
 	frontend    *frontend.Frontend
@@ -122,8 +127,8 @@ func (e *Engine) open(ctx context.Context) error {
 	pod := func() error { return e.openPod(ctx) }
 	identity := func() error { e.readIdentity(ctx); return nil }
 	steps := []func() error{e.openServers, e.checkMachine, pod, storage, identity, e.openRings, e.openSpanLog,
-		e.openIngester, e.openLiveStore, e.openBuilder, e.openQuerier, e.openFrontend, e.openWorker, e.openGenerator,
-		e.openDistributor, e.openChecks, e.awaitAcceptance, e.openRisks, e.openPages}
+		e.openRegister, e.openIngester, e.openLiveStore, e.openBuilder, e.openQuerier, e.openFrontend, e.openWorker,
+		e.openGenerator, e.openDistributor, e.openChecks, e.awaitAcceptance, e.openRisks, e.openPages}
 	for _, step := range steps {
 		if err := ctx.Err(); err != nil {
 			return err
@@ -236,6 +241,10 @@ func (e *Engine) openStorage(ctx context.Context) (err error) {
 func (e *Engine) openRings() (err error) {
 	e.cfg.Memberlist.Instance, e.cfg.Memberlist.HTTPPort = e.cfg.Instance.ID, uint16(e.http.Addr().(*net.TCPAddr).Port)
 	e.cfg.Memberlist.Network = e.env
+	if len(e.cfg.Memberlist.JoinMembers) > 0 {
+		file := membersFile{filepath.Join(e.cfg.Storage.Trace.WAL.Path, "gossip-members"), e.log}
+		e.cfg.Memberlist.Memory = recordedMembers{file, sync.OnceValue(e.recordedAddresses)}
+	}
 	grpcPort := e.grpc.Addr().(*net.TCPAddr).Port
 	if e.rings, err = openRings(&e.cfg, grpcPort, e.tls, &e.ready, e.log, e.reg); err != nil {
 		return err

@@ -54,8 +54,11 @@ type informedPlanner struct {
 // Plan implements [querier.Planner].
 func (p informedPlanner) Plan(q *query.Request, excluded querier.Excluded) querier.Plan {
 	<-p.engine.firstView
-	plan := p.Rings.Plan(q, excluded)
-	if at := p.Place(q.Tenant); len(at.Ingesters.Instances()) == 0 && !at.InPartitions && p.engine.isolated() {
+	at, rings := p.Place(q.Tenant), *p.Rings
+	rings.Place = func(string) querier.Placement { return at } // a disk that returns meanwhile must count as absent
+	plan := rings.Plan(q, excluded)
+	p.engine.addAbsences(&plan, q, &at, excluded)
+	if len(at.Ingesters.Instances()) == 0 && !at.InPartitions && p.engine.isolated() {
 		plan.AddGaps(gap.New(gap.Unreachable,
 			"recent spans of ring ingester: this querier reaches no other node of memberlist.join_members"))
 	}
@@ -65,7 +68,7 @@ func (p informedPlanner) Plan(q *query.Request, excluded querier.Excluded) queri
 		}
 	}
 	if r := p.engine.replicas[peer.RoleIngester]; r != nil && p.engine.joinsOthers() && r.MissesPeers() &&
-		!p.Place(q.Tenant).InPartitions {
+		!at.InPartitions && !p.engine.register.KnowsOthers() {
 		plan.AddGaps(gap.New(gap.Unreachable, "recent spans of ring ingester: this ingester was one of several before "+
 			"its restart, and has found none of the others through memberlist.join_members"))
 		plan.Settling = true // they may be starting too

@@ -18,8 +18,10 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/storage/identity"
 	"github.com/ringctl/ringctl/engine/partition"
 	"github.com/ringctl/ringctl/engine/peer/peerpb"
+	"github.com/ringctl/ringctl/engine/ringapi"
 	"github.com/ringctl/ringctl/engine/tenant"
 	"github.com/ringctl/ringctl/internal/clock"
+	"github.com/ringctl/ringctl/internal/holders"
 )
 
 // flusher gets recent spans into the bucket for a backup. Its callers are nodes, which may read all spans anyway.
@@ -64,8 +66,8 @@ func (f *flusher) flushStores(ctx context.Context) (err error) {
 	return err
 }
 
-// flushCluster returns what may not be in the bucket. An acknowledged span is in the span log, or on a replica that was
-// in a ring before this call. So nothing is missing if all of them have uploaded all they had.
+// flushCluster returns what may not be in the bucket. An acknowledged span is in the span log, on a replica that was
+// in a ring before this call, or on an absent disk. So nothing is missing if all of them have uploaded all they had.
 func (f *flusher) flushCluster(ctx context.Context) (missing []string) {
 	var mu sync.Mutex
 	var wg sync.WaitGroup
@@ -88,6 +90,13 @@ func (f *flusher) flushCluster(ctx context.Context) (missing []string) {
 	}
 	for _, r := range processes {
 		run("recent spans that only "+r.ID+" has", func() error { return f.flushProcess(ctx, r) })
+	}
+	for _, a := range f.e.absentReplicas() {
+		if a.Needed && !a.InRing && !a.InKafka && a.State != ringapi.HolderUploaded {
+			run("recent spans that only "+a.Name+" has", func() error {
+				return errors.New("it is absent, with spans " + holders.Extent(a.Holder))
+			})
+		}
 	}
 	if f.e.spans != nil {
 		run("recent spans in Kafka", func() error { return f.awaitBuilders(ctx, f.rings.partitions.Ring()) })

@@ -53,8 +53,12 @@ func (e *Engine) checkMachine() error {
 	return machine.CheckLinks(root)
 }
 
-// admitTenant refuses the spans of a tenant that the file system would confuse with another.
+// admitTenant refuses the spans of a tenant that the file system would confuse with another, and all spans while this
+// node has not found its cluster.
 func (e *Engine) admitTenant(tenantID string) error {
+	if err := valueOf(&e.stray); err != nil {
+		return status.Error(codes.Unavailable, err.Error())
+	}
 	err := e.folders.Claim(tenantID)
 	if errors.Is(err, tenant.ErrInvalid) {
 		return status.Error(codes.InvalidArgument, err.Error())

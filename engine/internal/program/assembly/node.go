@@ -40,6 +40,13 @@ func (e *Engine) serveNode() {
 				r.RequestFlush()
 			}
 		}
+		if req.Forget != nil && e.register != nil {
+			ctx, cancel := context.WithTimeout(context.Background(), witnessTimeout)
+			defer cancel()
+			if err := e.register.Forget(ctx, *req.Forget); err != nil {
+				e.log.Warn("the bucket will learn later that disks were forgotten", "err", err)
+			}
+		}
 		n := e.describeNode(settings, granted)
 		if req.Blocks != nil {
 			n.UnknownBlocks = e.unknownBlocks(req.Blocks)
@@ -62,7 +69,7 @@ func (e *Engine) describeNode(settings string, leases []ringapi.Lease) ringapi.N
 		Product: "tempod", Instances: []string{e.cfg.Instance.ID}, HTTPS: e.https,
 		Roles:    strings.Split(strings.ReplaceAll(e.cfg.Target, " ", ""), ","),
 		Settings: e.settingsInForce(settings), WritePaths: e.writePaths(), Leases: leases,
-		Ingesters: e.describeIngesters(), Phases: e.describePhases(),
+		Ingesters: e.describeIngesters(), Phases: e.describePhases(), KeepsRecords: e.followsReplicas(),
 		Lookback: lookback(&e.cfg).Seconds(), BlockDelay: e.cfg.Storage.Trace.Poll.Seconds(),
 	}
 	if err := e.ready.err(); err != nil {
@@ -76,7 +83,7 @@ func (e *Engine) describeNode(settings string, leases []ringapi.Lease) ringapi.N
 		}
 	}
 	n.CannotStore, n.Traffic, n.LostSpans = e.cannotStore(), e.failingTraffic(), e.lostSpans()
-	n.FillingDisks, n.Risks = e.fillingDisks(), e.currentRisks(time.Now())
+	n.FillingDisks, n.Risks, n.Absent = e.fillingDisks(), e.currentRisks(time.Now()), e.absentReplicas()
 	if e.distributor != nil {
 		n.Admission = e.distributor.Admission()
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/ingester"
+	"github.com/ringctl/ringctl/engine/internal/components/register"
 	"github.com/ringctl/ringctl/engine/internal/program/config"
 	"github.com/ringctl/ringctl/engine/livestore"
 	"github.com/ringctl/ringctl/engine/membership"
@@ -58,6 +59,7 @@ func (e *Engine) openIngester() error {
 	}
 	r := e.newReplica(config.TargetIngester, peer.RoleIngester, e.cfg.Ingester.Recent, store,
 		replica.NewPlacement(instance.Ring, nil), func() uint64 { return instance.Ring().OwnersHash() }, nil, nil)
+	e.keepRecord(config.TargetIngester, instance, register.OwnConfig{Replica: r, Pushed: store, Done: drainedOf(instance)})
 	e.addReplica(config.TargetIngester, peer.RoleIngester, r, ingester.New(r, instance))
 	e.ready.add("spans of other ingesters", r.CaughtUp)
 	e.handovers = append(e.handovers, e.handOverIngester(instance))
@@ -99,6 +101,12 @@ func (e *Engine) openLiveStore() error {
 	owners := livestore.NewOwners(owned.ID(), owned.Ring, instance.Ring)
 	r := e.newReplica(config.TargetLiveStore, peer.RoleLiveStore, e.cfg.LiveStore.Recent, store, replica.NewPlacement(owners.Ring, nil),
 		func() uint64 { return owned.Ring().OwnersHash() }, func() int64 { return owned.Ring().LastChange() }, follower)
+	record := register.OwnConfig{Replica: r, Pushed: store, Done: owned.Retired}
+	record.Holder.Partition = owned.ID()
+	if f, ok := follower.(*livestore.Follower); ok {
+		record.FromKafka = f.Store()
+	}
+	e.keepRecord(config.TargetLiveStore, instance, record)
 	e.addReplica(config.TargetLiveStore, peer.RoleLiveStore, r, livestore.New(r, owned, time.Now))
 	h := &liveStoreHandover{engine: e, instance: instance, owned: owned, replica: r}
 	e.handovers = append(e.handovers, handover{config.TargetLiveStore, h.run})

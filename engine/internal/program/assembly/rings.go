@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"time"
@@ -71,9 +70,6 @@ func openRings(cfg *config.Config, grpcPort int, certs *security.Source, ready *
 			mc.BindAddr = []string{config.Loopback()}
 		}
 		mc.NodeTLS, mc.AcceptPlain, mc.DialPlain = certs.Nodes, certs.AcceptsPlain(), certs.Dialing() == nil
-		if len(mc.JoinMembers) > 0 {
-			mc.Memory = membersFile{filepath.Join(cfg.Storage.Trace.WAL.Path, "gossip-members"), log}
-		}
 		mc.PatientHeartbeats = hasLongHeartbeatTimeouts(cfg)
 		for i := range config.RingTable {
 			mc.Keys = append(mc.Keys, config.RingTable[i].StoreKey(cfg))

@@ -119,7 +119,7 @@ func (e *Engine) openBuilder() error {
 				BlockID: s.BlockID, Upload: e.uploadBesideReserve, FlushConcurrency: flushConcurrency,
 			}), log, nil)
 		},
-		Concurrency: e.cfg.Builder.Concurrency,
+		Concurrency: e.cfg.Builder.Concurrency, NoteDeleted: e.register.NoteDeleted,
 	}, e.spans, log, e.reg)
 	e.risks.backlogs = append(e.risks.backlogs, b.Backlog)
 	e.services = append(e.services, service{config.TargetBuilder, b.Run})

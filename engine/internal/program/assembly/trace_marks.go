@@ -60,6 +60,9 @@ func (e *Engine) serveTraceAdmin(guard traceadmin.Guard, nodes *grpc.Server) err
 			return cmp.Or(e.limits.limits(tenantID).Read.MaxSearchDuration.Std(), e.cfg.Frontend.MaxSearchTime)
 		}
 		api.Retention = e.retentionOf
+		if e.register != nil {
+			api.Disks = e.register
+		}
 		api.Routes(e.mux)
 	}
 	if e.frontend != nil || e.cfg.Has(config.TargetWorker) || e.cfg.Has(config.TargetScheduler) {

@@ -83,19 +83,43 @@ func (w *Workers) Update(ctx context.Context, now time.Time, own Settings) error
 		if age := now.Sub(o.Modified); min(age, newest.Sub(o.Modified)) > 24*time.Hour {
 			_ = w.b.Delete(ctx, o.Name) // the next update tries again
 		} else if age < claimFor && o.Name != w.name {
-			raw, err := bucket.ReadAll(ctx, w.b, o.Name, maxObject)
-			if err != nil && !errors.Is(err, bucket.ErrNotFound) {
+			if others[o.Name], err = readClaim(ctx, w.b, o); err != nil {
 				return err
 			}
-			c := Claim{Renewed: o.Modified}
-			if checksum.CheckJSON(raw) != nil || json.Unmarshal(raw, &c) != nil {
-				c.Settings = Settings{} // it may have had any retention
-			}
-			others[o.Name] = c
 		}
 	}
 	w.others.Store(&others)
 	return write(ctx, w.b, w.name, Claim{Version: version, Instance: w.instance, Settings: own})
+}
+
+func readClaim(ctx context.Context, b bucket.Bucket, o bucket.Object) (Claim, error) {
+	c := Claim{Renewed: o.Modified}
+	raw, err := bucket.ReadAll(ctx, b, o.Name, maxObject)
+	if err != nil && !errors.Is(err, bucket.ErrNotFound) {
+		return c, err
+	}
+	if checksum.CheckJSON(raw) != nil || json.Unmarshal(raw, &c) != nil {
+		c.Settings = Settings{} // it may have had any retention
+	}
+	return c, nil
+}
+
+// ReadClaims returns the claims that were renewed after a time.
+func ReadClaims(ctx context.Context, b bucket.Bucket, after time.Time) (claims []Claim, _ error) {
+	var objects []bucket.Object
+	err := b.List(ctx, WorkerPrefix, func(o bucket.Object) error {
+		if o.Modified.After(after) {
+			objects = append(objects, o)
+		}
+		return nil
+	})
+	for i := 0; err == nil && i < len(objects); i++ {
+		var c Claim
+		if c, err = readClaim(ctx, b, objects[i]); err == nil {
+			claims = append(claims, c)
+		}
+	}
+	return claims, err
 }
 
 // Leave withdraws the claim.

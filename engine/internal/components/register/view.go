@@ -1,0 +1,245 @@
+package register
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/cespare/xxhash/v2"
+
+	"github.com/ringctl/ringctl/engine/partition"
+	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/holders"
+)
+
+// View has the rings of the replicas at one moment. A ring that this process does not follow is nil.
+type View struct {
+	Ingesters, LiveStores *ring.Ring
+	Partitions            *partition.Ring
+	// Failed reports whether a query gets no response from an instance whose heartbeat is still fresh. It may be nil.
+	Failed func(ringName, instance string) bool
+}
+
+func (v View) ringNamed(name string) *ring.Ring {
+	switch name {
+	case holders.Ingesters:
+		return v.Ingesters
+	case holders.LiveStores:
+		return v.LiveStores
+	}
+	return nil
+}
+
+// owns reports whether queries look for the spans of a partition on a live-store.
+func (v View) owns(id int32, instance string) bool {
+	if v.Partitions == nil {
+		return true
+	}
+	_, exists := v.Partitions.Partition(id)
+	return exists && slices.ContainsFunc(v.Partitions.OwnersOf(id), func(owner string) bool {
+		name, _, _ := partition.OwnerInstance(owner)
+		return name == instance
+	})
+}
+
+// peers returns the members that must copy the spans of an absent disk. Members of an earlier release are left out,
+// because they cannot say what they have copied.
+func (v View) peers(h *ringapi.Holder) (peers []*ring.Instance) {
+	if h.Ring == holders.Kafka {
+		return nil
+	}
+	all := v.ringNamed(h.Ring).Undrained().Instances()
+	for n := range all {
+		if i := &all[n]; holders.DiskOf(i) != "" && (h.Ring == holders.Ingesters || v.owns(h.Partition, i.ID)) {
+			peers = append(peers, i)
+		}
+	}
+	return peers
+}
+
+// hasOwner reports whether a healthy live-store owns a partition.
+func (v View) hasOwner(id int32, now time.Time) bool {
+	return slices.ContainsFunc(v.LiveStores.Instances(), func(i ring.Instance) bool {
+		return isHealthy(v.LiveStores, &i, now) && v.owns(id, i.ID)
+	})
+}
+
+func isHealthy(r *ring.Ring, i *ring.Instance, now time.Time) bool {
+	return i.IsHealthy(ring.Reporting, r.Config().HeartbeatTimeout, now)
+}
+
+// look learns the records in the rings, and returns the disks that may have spans and do not serve, sorted by name.
+// The caller holds mu.
+func (r *Register) look(v View) (away []ringapi.Absence) {
+	now, entries := time.Now(), r.learnPublished(v)
+	for _, rec := range r.records {
+		members, entry := v.ringNamed(rec.Ring), entries[rec.Disk]
+		if members == nil && rec.Ring != holders.Kafka {
+			continue
+		}
+		a := ringapi.Absence{Holder: rec.Holder, Name: rec.Instance}
+		if entry == nil && members != nil {
+			if same, ok := members.InstanceByID(rec.Instance); ok && holders.DiskOf(same) == "" {
+				entry = same // an earlier release runs there, and may well have the disk
+			} else if ok {
+				a.Name += "@" + rec.Disk
+			}
+		}
+		a.InRing = entry != nil
+		serves := a.InRing && isHealthy(members, entry, now) &&
+			(rec.Ring != holders.LiveStores || !mayHold(&rec.Holder) || v.owns(rec.Partition, entry.ID))
+		r.noteServing(rec, serves, now)
+		if serves && v.Failed != nil && v.Failed(rec.Ring, entry.ID) {
+			serves = false
+			r.noteFailure(rec, now)
+		}
+		if !serves && r.counts(&rec.Holder, v, now) {
+			away = append(away, a)
+		}
+	}
+	slices.SortFunc(away, func(a, b ringapi.Absence) int {
+		return cmp.Or(strings.Compare(a.Name, b.Name), strings.Compare(a.Disk, b.Disk))
+	})
+	return away
+}
+
+// learnPublished learns the records in the rings, and returns the entry of each disk.
+func (r *Register) learnPublished(v View) map[string]*ring.Instance {
+	entries := map[string]*ring.Instance{}
+	for _, name := range []string{holders.Ingesters, holders.LiveStores} {
+		if v.ringNamed(name) == nil {
+			continue
+		}
+		all := v.ringNamed(name).Instances()
+		for n := range all {
+			h, ok := holders.Published(name, &all[n])
+			if !ok {
+				continue
+			}
+			known := r.records[h.Disk]
+			if known == nil {
+				r.newDiskAt = time.Now()
+			}
+			if known == nil || !known.own {
+				r.learn(&h)
+			}
+			if other := entries[h.Disk]; other == nil || other.Timestamp < all[n].Timestamp { // after a change of its name
+				entries[h.Disk] = &all[n]
+			}
+		}
+	}
+	return entries
+}
+
+func (r *Register) noteServing(rec *record, serves bool, now time.Time) {
+	if rec.serves && !serves {
+		r.changes, r.changedAt = r.changes+1, now
+		r.nudge()
+	}
+	rec.serves = serves
+	if serves {
+		rec.awaySince = time.Time{}
+	} else if rec.awaySince.IsZero() {
+		rec.awaySince = now
+	}
+}
+
+// noteFailure makes sure that the bucket is read now and then while a replica fails, because it may have died before
+// its ring entry had its last record.
+func (r *Register) noteFailure(rec *record, now time.Time) {
+	if now.Sub(rec.failedAt) > awayPoll {
+		rec.failedAt, r.changes, r.changedAt = now, r.changes+1, now
+		r.nudge()
+	}
+}
+
+// counts reports whether queries may lack spans while a disk does not serve.
+func (r *Register) counts(h *ringapi.Holder, v View, now time.Time) bool {
+	if h.InKafka && v.hasOwner(h.Partition, now) { // that owner reads the same records
+		return false
+	}
+	if h.State == ringapi.HolderUploaded { // a process lists all blocks when it starts
+		return h.UploadedAt.After(r.started) && now.Sub(h.UploadedAt) < r.cfg.Visible
+	}
+	return mayHold(h)
+}
+
+// judge sets Needed in a list of all disks that are away.
+//
+// A quorum does not count if all its disks are ingesters in the ring. Queriers and replicas judge these by their
+// tokens, which is more precise. A forgotten disk is never needed, because no one can bring it back.
+func judge(away []ringapi.Absence) []ringapi.Absence {
+	records, byDisk := holders.Of(away), make(map[string]*ringapi.Absence, len(away))
+	for i := range away {
+		byDisk[away[i].Disk] = &away[i]
+	}
+	isUnknownToRing := func(h ringapi.Holder) bool { return h.Ring != holders.Ingesters || !byDisk[h.Disk].InRing }
+	for i := range away {
+		a := &away[i]
+		a.Needed = a.State != ringapi.HolderForgotten &&
+			slices.ContainsFunc(holders.Quorum(&a.Holder, records), isUnknownToRing)
+	}
+	return away
+}
+
+// toCopy returns the absent disks that may have shared spans with a replica. It leaves out those with spans that may be
+// on no replica that serves, because copying would prove nothing, unless an operator has given these spans up.
+func toCopy(away []ringapi.Absence, of *ringapi.Holder) (absent []ringapi.Absence) {
+	records := holders.Of(away)
+	mayReturn := func(h ringapi.Holder) bool { return h.State != ringapi.HolderForgotten }
+	for i := range away {
+		a := &away[i]
+		if a.Ring == of.Ring && a.Partition == of.Partition && !a.InRing && !a.InKafka && mayHold(&a.Holder) &&
+			!slices.ContainsFunc(holders.Quorum(&a.Holder, records), mayReturn) {
+			absent = append(absent, *a)
+		}
+	}
+	return absent
+}
+
+// proofOf returns the mark with which a replica says that it has copied from all others since some disks have gone.
+func proofOf(absent []ringapi.Absence) (proof uint64) {
+	for i := range absent {
+		proof ^= digest(fmt.Sprint(absent[i].Disk, absent[i].Version))
+	}
+	return proof >> 16 // so that programs that read JSON numbers as floats keep it
+}
+
+func digest(text string) uint64 { return xxhash.Sum64String(text) }
+
+// closeCopied closes the records of the absent disks once all other replicas have copied what is left of their spans.
+// The caller holds mu.
+func (r *Register) closeCopied(v View, away []ringapi.Absence) {
+	if r.readAfter < r.changes { // the bucket may know of more spans
+		return
+	}
+	type group struct {
+		ring      string
+		partition int32
+	}
+	seen := map[group]bool{}
+	for i := range away {
+		h := &away[i].Holder
+		if seen[group{h.Ring, h.Partition}] {
+			continue
+		}
+		seen[group{h.Ring, h.Partition}] = true
+		absent, peers := toCopy(away, h), v.peers(h)
+		proof := proofOf(absent)
+		lacksProof := func(i *ring.Instance) bool { return i.Versions[ring.MarkCopied] != proof }
+		if slices.ContainsFunc(peers, lacksProof) {
+			continue
+		}
+		for _, a := range absent {
+			if holders.Quorum(&a.Holder, holders.Of(absent)) != nil {
+				r.close(a.Holder, ringapi.HolderLost)
+			} else if len(peers) > 0 {
+				r.close(a.Holder, ringapi.HolderCopied)
+				r.log.Info("the other replicas have all spans of an absent replica", "instance", a.Name)
+			}
+		}
+	}
+}
