@@ -57,6 +57,9 @@ func (c *Client) Apply(ctx context.Context, p *Plan, o ApplyOptions) (*Result, e
 	if err := c.recheck(ctx, p); err != nil {
 		return nil, err
 	}
+	if err := c.forgetDisks(ctx, p); err != nil {
+		return nil, err
+	}
 	res := &Result{Plan: p, Total: len(p.targets)}
 	start := time.Now()
 	sent, err := source.Deliver(ctx, c.source, p.targets, p.changes()...)
@@ -86,7 +89,7 @@ func (c *Client) recheck(ctx context.Context, p *Plan) error {
 	}
 	for i := range p.Steps {
 		s := &p.Steps[i]
-		if s.Skip {
+		if s.Skip || s.ofDisk {
 			continue
 		}
 		if now := r.fingerprint(cmp.Or(s.Key, p.Key), cmp.Or(s.Action, p.Action), s); now != s.Fingerprint {

@@ -9,7 +9,9 @@ import (
 
 	"github.com/ringctl/ringctl/client/internal/transport"
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/engine/ring"
 	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/holders"
 	"github.com/ringctl/ringctl/internal/humanize"
 )
 
@@ -23,6 +25,16 @@ type drainID struct {
 // judgeBlocks checks that blocks contain the data of the owners and that in Kafka, and that queries see these blocks.
 func (j *drainJudge) judgeBlocks(ctx context.Context, req DrainRequest, s *DrainStatus, v *model.Snapshot) {
 	proofs, waiting := j.checkOwners(ctx, req, s, v)
+	for _, a := range v.Probes().AwayDisks() {
+		if a.Ring == holders.LiveStores && a.Partition == s.Partition && a.Needed && !a.InKafka && s.builders && !req.Force {
+			waiting = append(waiting, fmt.Sprintf("%s is down with spans that queries find in no block", a.Name))
+		}
+	}
+	if len(proofs) == 0 && s.builders && slices.ContainsFunc(v.Probes().Processes, (*model.Process).KeepsRecords) {
+		proofs = append(proofs, "no absent disk has any")
+	} else if len(proofs) == 0 && !s.hasRunningOwners() && req.BuiltAt.After(s.Since) {
+		proofs = append(proofs, "that was confirmed at "+model.FormatTime(req.BuiltAt))
+	}
 	if text, built := j.topic.Built(ctx, v, s.Ring, s.Partition, req.Force); !built {
 		waiting = append(waiting, text)
 	} else if text != "" {
@@ -66,6 +78,8 @@ func (j *drainJudge) checkOwners(ctx context.Context, req DrainRequest, s *Drain
 			continue
 		}
 		switch p := in.Process(); {
+		case p == nil && hasRecordedUpload(in, s.Since):
+			confirmed = true
 		case p == nil && len(req.OwnerURLs) == 0 && !req.Force:
 			waiting = append(waiting, fmt.Sprintf("%s cannot confirm it (%s)", in.ID, in.Evidence))
 		case p == nil:
@@ -89,6 +103,13 @@ func (j *drainJudge) checkOwners(ctx context.Context, req DrainRequest, s *Drain
 		proofs = append(proofs, "its owners confirm it")
 	}
 	return proofs, waiting
+}
+
+// hasRecordedUpload reports whether an owner has said in its ring entry that the bucket has all its spans, after its
+// partition had stopped taking any.
+func hasRecordedUpload(in *model.Instance, inactiveSince time.Time) bool {
+	h, ok := holders.Published(holders.LiveStores, &ring.Instance{Versions: in.Versions})
+	return ok && h.State == ringapi.HolderEmpty && in.Heartbeat.After(inactiveSince)
 }
 
 // unflushedData returns why blocks may not hold all data of an owner; "" when they do.

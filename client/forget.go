@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -46,9 +47,27 @@ func (c *Client) PlanForget(ctx context.Context, req ForgetRequest) (*Plan, erro
 	if err != nil {
 		return nil, err
 	}
-	if req.Everywhere {
-		return r.planEverywhere(req)
+	absent, rest := r.absentDisks(req)
+	var p *Plan
+	switch {
+	case len(absent) > 0 && len(rest) == 0:
+		p = r.newPlan(Forget, "", cmp.Or(req.Ring, everywhere), Harmless)
+	case req.Everywhere:
+		req.IDs = rest
+		p, err = r.planEverywhere(req)
+	default:
+		req.IDs = rest
+		p, err = r.planInRing(req)
 	}
+	if err != nil {
+		return nil, err
+	}
+	r.addDisks(p, absent)
+	return p, nil
+}
+
+// planInRing plans the removal of instances from one ring.
+func (r *planViews) planInRing(req ForgetRequest) (*Plan, error) {
 	target, err := r.InstanceRing(req.Ring)
 	if err != nil {
 		return nil, err

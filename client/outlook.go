@@ -248,6 +248,8 @@ func (s *DrainStatus) outlook(state string, unread error) (code OutlookCode, at 
 		return OutlookStopRefused, at, s.stopRefused
 	case !gone && s.hasRunningOwners() && !blocks.Done:
 		return OutlookUnknown, at, "no query needs its owners, but nothing reports whether blocks contain its data"
+	case !gone && !blocks.Done:
+		return OutlookUnknown, at, "its owners have stopped, and nothing has recorded whether blocks contain its data"
 	case s.Safe:
 		return OutlookRemove, at, ""
 	case s.hasRunningOwners():

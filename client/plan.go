@@ -9,6 +9,7 @@ import (
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/engine/gossip"
 	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/engine/ringapi"
 )
 
 // Action names a change that can be planned.
@@ -97,6 +98,9 @@ type Plan struct {
 	targets []source.Target
 	// disposable is true for removals from a ring with [model.Ring.HasDisposableEntries].
 	disposable bool
+	// disks are those of tempod that a removal gives up, and recorders the gossip addresses of the processes to tell.
+	disks     ringapi.ForgetDisks
+	recorders []string
 	// drain is the request of a drain plan.
 	drain *DrainRequest
 	// job runs the plan of a job.
@@ -107,7 +111,7 @@ type Plan struct {
 
 // changes returns the messages that carry out the steps.
 func (p *Plan) changes() (out []gossip.Pair) {
-	steps := slices.DeleteFunc(slices.Clone(p.Steps), func(s Step) bool { return s.Skip })
+	steps := slices.DeleteFunc(slices.Clone(p.Steps), func(s Step) bool { return s.Skip || s.ofDisk })
 	for len(steps) > 0 {
 		pair, n := steps[0].pair, 0
 		removed := &ring.Desc{Instances: map[string]ring.Instance{}}
@@ -147,6 +151,7 @@ type Step struct {
 
 	process string // the instance that the entry belongs to, in a plan that changes several rings
 
+	ofDisk  bool // it forgets an absent disk, and writes no entry
 	pair    gossip.Pair
 	removed *ring.Desc // the value of pair, if that is the tombstone of an instance
 	done    func(*model.Snapshot) (string, bool)

@@ -197,6 +197,13 @@ var cases = map[string]struct {
 		c.report("tempod", func(*model.Process) {})
 		c.options.Probes.Processes[0].Report = &ringapi.Node{LostSpans: "a damaged log has lost spans"}
 	}},
+	"replicas-absent": {"", func(c *cluster) {
+		c.report("tempod", func(*model.Process) {})
+		disk := ringapi.Holder{Disk: "00000000000a", Ring: "ingester", Instance: "gone-0", State: ringapi.HolderHolds}
+		c.options.Probes.Processes[0].Report = &ringapi.Node{
+			Absent: []ringapi.Absence{{Holder: disk, Name: "gone-0", Needed: true}},
+		}
+	}},
 	"backup-old":           {"ingester-0", reportsRisk(ringapi.RiskBackup)},
 	"bucket-shared":        {"ingester-0", reportsRisk(ringapi.RiskSharedBucket)},
 	"certificate-expiring": {"ingester-0", reportsRisk(ringapi.RiskCertificate)},

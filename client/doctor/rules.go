@@ -97,6 +97,8 @@ func gossipRules() []Rule {
 		{ID: "foreign-keys", Severity: model.Critical, Title: "Two clusters have merged", view: foreignKeys},
 		{ID: "spans-lost", Severity: model.Critical, Title: "A node has lost spans that it had accepted",
 			views: spansLost},
+		{ID: "replicas-absent", Severity: model.Critical, Title: "Queries need replicas that have left their ring",
+			views: replicasAbsent},
 		{ID: "unauthenticated", Severity: model.Warning, Title: "Nodes accept every host as a node",
 			view: unauthenticated},
 		{ID: "unlabelled", Severity: model.Warning, Title: "The cluster has no label", view: unlabelled},

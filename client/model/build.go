@@ -594,7 +594,7 @@ func (s *Snapshot) judge() {
 	for _, c := range s.Components {
 		take(c.Verdict, c.Name, c.Problem)
 	}
-	s.Reasons = s.Probes().queryProblems()
+	s.Reasons = append(s.absenceProblems(), s.Probes().queryProblems()...)
 	for _, reason := range s.Reasons {
 		take(reason.Verdict, "queries", reason.Text)
 	}

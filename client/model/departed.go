@@ -67,7 +67,7 @@ type absence struct{ id, zone, evidence string }
 // absent returns the ingesters outside of a ring that may have recent data, sorted.
 func (s *Snapshot) absent(r *Ring) []absence {
 	if !s.keepsOwnCopies(r) {
-		return nil
+		return s.recordedAbsences(r)
 	}
 	var out []absence
 	known := map[string]bool{}

@@ -230,7 +230,7 @@ func (h *Headline) addComponent(c *Component) {
 // addCluster adds what concerns no single ring or component.
 func (h *Headline) addCluster(s *Snapshot) {
 	const all = product.Writes | product.Queries
-	if slices.ContainsFunc(s.Reasons, func(r Reason) bool { return r.Code == ReasonSpansLost }) {
+	if slices.ContainsFunc(s.Reasons, func(r Reason) bool { return r.Code == ReasonSpansLost || r.Code == ReasonAbsent }) {
 		h.set(product.Queries, Failing)
 	}
 	if s.MissingRings() != "" {

@@ -36,6 +36,8 @@ const (
 	ReasonQueriesFail ReasonCode = "queries-failing"
 	// ReasonSpansLost means that queries about some time fail, because a process has lost spans of that time.
 	ReasonSpansLost ReasonCode = "spans-lost"
+	// ReasonAbsent means that queries about some time fail, because they need replicas that have left their ring.
+	ReasonAbsent ReasonCode = "replicas-absent"
 )
 
 // The reasons for which nothing can be decided, and those that come from the request.

@@ -69,6 +69,11 @@ var layers = map[string]string{
 	"engine/query/querytest":           "engine/columnar engine/trace engine/traceql" + queries,                                // reference implementation
 	"engine/ring/ringtest":             "engine/ring internal/script",                                                          // scripts and generated rings
 	"engine/ringapi":                   "internal/humanize engine/ring engine/partition",
+
+	// the records of disks with spans outside the bucket, and their rules, which ringctl shares
+	"engine/internal/components/register": domain + storage + " engine/replica engine/gap engine/durable internal/shell",
+	holders:                               "engine/ring engine/ringapi internal/humanize",
+
 	// transport
 	"engine/gossip":                     "internal/clock engine/security engine/naming engine/metric engine/gossip/wire",
 	"engine/gossip/wire":                "engine/naming",                               // messages as bytes, so that observers need no memberlist
@@ -344,6 +349,13 @@ const (
 		" internal/load internal/humanize"
 )
 
+// tempod and ringctl must judge absent disks alike. So these packages may import the rules for them.
+const (
+	holders     = "internal/holders"
+	holderUsers = "client client/model client/doctor engine/internal/components/register" +
+		" engine/internal/components/traceadmin"
+)
+
 // Summaries answer queries for the blocks of an hour, and lie in their folders. So these packages may import them too.
 const (
 	summaries    = "engine/internal/domain/summary"
@@ -394,6 +406,9 @@ func TestLayers(t *testing.T) {
 		}
 		if slices.Contains(strings.Fields(summaryUsers), name) {
 			allowed += " " + summaries
+		}
+		if slices.Contains(strings.Fields(holderUsers), name) {
+			allowed += " " + holders
 		}
 		for _, imp := range p.Imports {
 			other, ours := strings.CutPrefix(imp, module)

@@ -12,8 +12,8 @@ import (
 	"github.com/ringctl/ringctl/tui/widget"
 )
 
-// replicationLines states the replication factor, the healthy copies of all keys, what else the ring can lose, and
-// the copying in progress. pic may be nil.
+// replicationLines states the replication factor, the healthy copies of all keys, what else the ring can lose, the
+// absent replicas, and the copying in progress. pic may be nil.
 func replicationLines(t *widget.Theme, s *viewmodel.Scene, ring *model.Ring, pic *picture, w int) []line {
 	var out []line
 	if pic != nil && (len(ring.Copies) > 0 || pic.OfPartitionRing()) {
@@ -30,6 +30,9 @@ func replicationLines(t *widget.Theme, s *viewmodel.Scene, ring *model.Ring, pic
 		margin := pic.MarginFact()
 		_, st = verdict(t, margin.Verdict)
 		out = append(out, wrapped(st, "", st, margin.Text, w)...)
+	}
+	for _, text := range s.Snap.AbsentLines(ring.Name) {
+		out = append(out, wrapped(t.Warn, "", t.Warn, "A"+strings.TrimPrefix(text, "a"), w)...)
 	}
 	if text := copyingText(s, ring, ring.Instances...); text != "" {
 		out = append(out, line{{Style: t.Info, Text: "Copying: " + text}})

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,7 +13,9 @@ import (
 
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/engine/ringapi"
 	"github.com/ringctl/ringctl/internal/humanize"
+	"github.com/ringctl/ringctl/internal/resolve"
 )
 
 // forgetOptions are the flags of ringctl forget.
@@ -39,6 +42,9 @@ ringctl reads the entry from several nodes and uses the newest one. It refuses t
 the last owner of an ACTIVE partition, or an instance without which a key would lose its quorum. It also refuses if
 clocks disagree, if more than --max-changes instances are selected, or if most of the cluster looks dead from here
 and the instances may hold data.
+
+For a replica of tempod, ringctl says whether its spans are safe. If some would be lost, it names their time and their
+share of the keys, and gives them up only with --force. You can also name an absent replica that 'ringctl status' lists.
 
 ringctl then sends the removal to every reachable node and polls the nodes until they agree. If some nodes still
 have the entry, ringctl names them and exits with 8. With --guard, ringctl keeps watching and removes the entry
@@ -76,12 +82,13 @@ func (o *forgetOptions) run(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
-	if o.ignoreNotFound && o.empty() && !o.everywhere {
+	absent, args := names.cutAbsent(args, o.empty())
+	if o.ignoreNotFound && o.empty() && !o.everywhere && len(absent) == 0 {
 		if args = names.withoutMissing(args); len(args) == 0 {
 			return o.nothingToDo(ctx, cl, client.Forget)
 		}
 	}
-	req, err := o.request(names, args)
+	req, err := o.requestWithAbsent(names, args, absent)
 	if err != nil {
 		return err
 	}
@@ -95,6 +102,37 @@ func (o *forgetOptions) run(ctx context.Context, args []string) error {
 		return err
 	}
 	return o.watchForReturn(ctx, cl, p)
+}
+
+// cutAbsent separates the names of absent replicas from other words, because no ring can resolve them.
+func (n namer) cutAbsent(words []string, areNames bool) (absent []ringapi.Absence, rest []string) {
+	if !areNames {
+		return nil, words
+	}
+	absent = slices.DeleteFunc(n.view.Absent(""), func(a ringapi.Absence) bool {
+		return !slices.Contains(words, a.Name) || resolve.IsID(n.view, a.Name)
+	})
+	return absent, slices.DeleteFunc(slices.Clone(words), func(word string) bool {
+		return slices.ContainsFunc(absent, func(a ringapi.Absence) bool { return a.Name == word })
+	})
+}
+
+// requestWithAbsent is request for arguments from which the names of absent replicas were cut.
+func (o *forgetOptions) requestWithAbsent(
+	names namer, args []string, absent []ringapi.Absence,
+) (req client.ForgetRequest, err error) {
+	ring, others := names.cutRing(args)
+	if len(absent) == 0 || len(others) > 0 || (ring != "" && o.everywhere) {
+		req, err = o.request(names, args)
+	} else if o.everywhere {
+		req = client.ForgetRequest{MaxChanges: o.maxChanges, Everywhere: true}
+	} else {
+		req = client.ForgetRequest{MaxChanges: o.maxChanges, Ring: cmp.Or(ring, absent[0].Ring)}
+	}
+	for i := range absent {
+		req.IDs = append(req.IDs, absent[i].Name)
+	}
+	return req, err
 }
 
 func (o *forgetOptions) request(names namer, args []string) (req client.ForgetRequest, err error) {

@@ -206,6 +206,11 @@ func (o *membersOptions) list(ctx context.Context, s *model.Snapshot, args []str
 			d.Notes = append(d.Notes, document.ReplicationLines(r)...)
 		}
 	}
+	ringName := "" // all rings, also one to which no replica has returned
+	if r, ok := s.Ring(first(args)); ok {
+		ringName = r.Name
+	}
+	d.Notes = append(d.Notes, s.AbsentLines(ringName)...)
 	return d, nil
 }
 

@@ -13,9 +13,10 @@ func newTracesLossesCommand(f *factory) *cobra.Command {
 	o := traceOptions{factory: f}
 	c := &cobra.Command{
 		Use:   "losses",
-		Short: "List the spans that damaged tempod disks have lost",
-		Long: `List the replicas that have lost spans which no other replica has. Queries about the time between FROM and TO
-fail or are marked as partial, for every tenant, until you accept the loss with 'ringctl traces accept-loss'.`,
+		Short: "List the spans that tempod has lost with damaged or absent disks",
+		Long: `List the replicas with spans that no other replica may have. STATE says whether the disk is damaged or absent.
+Queries about the time between FROM and TO then fail or are marked as partial, for every tenant, until you accept the
+loss with 'ringctl traces accept-loss'. An absent disk that was given up stays in the list for 30 days.`,
 		Example: "  ringctl traces losses",
 		RunE: func(c *cobra.Command, _ []string) error {
 			api, err := o.api(c.Context())

@@ -10,6 +10,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
+	"github.com/ringctl/ringctl/engine/ringapi"
 	"github.com/ringctl/ringctl/internal/humanize"
 )
 
@@ -48,6 +49,8 @@ type RingStatus struct {
 	// Facts are the inputs of its verdict with their sources, Leases those on its instances.
 	Facts  []model.Fact  `json:"facts,omitempty"`
 	Leases []model.Lease `json:"leases,omitempty"`
+	// Absent are the replicas of tempod that have left the ring with spans that are not in the bucket.
+	Absent []ringapi.Absence `json:"absent,omitempty"`
 	// Refusal is the last one of the guard, unless it concerns another ring.
 	Refusal *model.Refusal `json:"refusal,omitempty"`
 	// Handovers are those of its instances that the guard carries out.
@@ -65,7 +68,7 @@ func Status(s *model.Snapshot) *render.Document {
 		if r := s.LastRefusal(); r != nil && (r.Ring == "" || r.Ring == item.Name) {
 			item.Refusal = r
 		}
-		item.Guard = s.Guard()
+		item.Guard, item.Absent = s.Guard(), s.Absent(item.Name)
 		item.Handovers = slices.DeleteFunc(s.Handovers(), func(h model.Handover) bool { return h.Ring != s.Rings[i].Key })
 		items = append(items, item)
 	}
@@ -77,7 +80,7 @@ func Status(s *model.Snapshot) *render.Document {
 		{Title: "TIMEOUT", Wide: true}, {Title: "TOKENS", Wide: true, Right: true}, {Title: "BYTES", Wide: true, Right: true}, {Title: "HASH", Wide: true}, {Title: "PROBLEM"}}}
 	t.DropInOrder("ZONES", "STATES", "SPREAD")
 	d := &render.Document{Kind: "RingStatusList", Data: items, View: ViewOf(s), Table: t}
-	d.Headline, d.Notes = new(model.HeadlineOf(s)), ReplicationLines(s.Rings...)
+	d.Headline, d.Notes = new(model.HeadlineOf(s)), append(ReplicationLines(s.Rings...), s.AbsentLines("")...)
 	for _, r := range items {
 		d.Names = append(d.Names, r.Name)
 		if r.Unused {

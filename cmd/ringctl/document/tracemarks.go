@@ -1,6 +1,7 @@
 package document
 
 import (
+	"cmp"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
 	"github.com/ringctl/ringctl/internal/traceapi"
 )
@@ -61,11 +62,12 @@ func Pins(pins []traceapi.Pin) *render.Document {
 // Losses lists spans that damaged disks have lost.
 func Losses(list *traceapi.LossList) *render.Document {
 	t := &render.Table{Columns: []render.Column{{Title: "INSTANCE"}, {Title: "RING"}, {Title: "FROM"}, {Title: "TO"},
-		{Title: "DAMAGED BYTES", Right: true}}}
+		{Title: "DAMAGED BYTES", Right: true}, {Title: "STATE"}}}
 	d := &render.Document{Kind: "TraceLosses", Data: list, Table: t}
 	for _, l := range list.Losses {
 		d.Names = append(d.Names, l.Instance)
-		t.Add(l.Instance, l.Ring, l.From.UTC().Format(timeLayout), l.To.UTC().Format(timeLayout), l.Bytes)
+		t.Add(l.Instance, l.Ring, l.From.UTC().Format(timeLayout), l.To.UTC().Format(timeLayout), l.Bytes,
+			cmp.Or(l.State, "damaged"))
 	}
 	return d
 }

@@ -1,0 +1,26 @@
+package doctor
+
+import (
+	"slices"
+
+	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/holders"
+)
+
+func replicasAbsent(p *diagnosis, r Rule) {
+	needed := slices.DeleteFunc(p.shown.Absent(""), func(a ringapi.Absence) bool { return !a.Needed })
+	if len(needed) == 0 {
+		return
+	}
+	f := Finding{Cause: "queries need " + holders.Describe(needed), Fix: awaitRecovery}
+	for _, a := range needed {
+		f.Evidence = append(f.Evidence, a.Ring+"/"+a.Name+": spans "+holders.Extent(a.Holder))
+	}
+	needed = slices.DeleteFunc(needed, func(a ringapi.Absence) bool { return a.State == ringapi.HolderUploaded })
+	if len(needed) > 0 {
+		f.Action = "Start them with their disks. If the disks are gone for good, forget them, which gives up the spans."
+		f.Fix = model.Command("forget", holders.Names(needed), "--everywhere")
+	}
+	p.add(r, nil, f)
+}

@@ -1,0 +1,95 @@
+package model
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/holders"
+)
+
+// AwayDisks returns the disks of tempod that may have spans outside the bucket and do not serve, sorted by name. The
+// processes report them from their records, so the list includes replicas that no ring has.
+func (p *Probes) AwayDisks() []ringapi.Absence {
+	byDisk := map[string]ringapi.Absence{}
+	for _, process := range p.Processes {
+		for i := 0; process.Report != nil && i < len(process.Report.Absent); i++ {
+			a := process.Report.Absent[i]
+			a.Name, a.Instance, a.Ring = Printable(a.Name), Printable(a.Instance), Printable(a.Ring)
+			a.Disk, a.Zone = Printable(a.Disk), Printable(a.Zone)
+			// Processes differ for a moment. Queries fail if any of them needs the disk.
+			if known, ok := byDisk[a.Disk]; !ok || a.Version > known.Version || (a.Version == known.Version && a.Needed) {
+				byDisk[a.Disk] = a
+			}
+		}
+	}
+	return slices.SortedFunc(maps.Values(byDisk), func(a, b ringapi.Absence) int {
+		return cmp.Or(strings.Compare(a.Name, b.Name), strings.Compare(a.Disk, b.Disk))
+	})
+}
+
+// Absent returns the disks that have left their ring with spans, and that no operator has forgotten. ringName selects
+// one ring, and "" all of them.
+func (s *Snapshot) Absent(ringName string) []ringapi.Absence {
+	return slices.DeleteFunc(s.Probes().AwayDisks(), func(a ringapi.Absence) bool {
+		return (ringName != "" && a.Ring != ringName) || a.InRing || a.State == ringapi.HolderForgotten || s.hasEntryOf(&a)
+	})
+}
+
+// hasEntryOf reports whether this view has the disk in its ring, although the view of some process has not.
+func (s *Snapshot) hasEntryOf(a *ringapi.Absence) bool {
+	r, ok := s.Ring(a.Ring)
+	if !ok || s.Desc(r.Key) == nil {
+		return false
+	}
+	_, listed := r.Instance(a.Instance)
+	entry := s.Desc(r.Key).Instances[a.Instance]
+	return listed && holders.DiskOf(&entry) == a.Disk
+}
+
+// AbsentLines describes [Snapshot.Absent] in at most two sentences.
+func (s *Snapshot) AbsentLines(ringName string) (lines []string) {
+	var needed, others []ringapi.Absence
+	for _, a := range s.Absent(ringName) {
+		if a.Needed {
+			needed = append(needed, a)
+		} else {
+			others = append(others, a)
+		}
+	}
+	if len(needed) > 0 {
+		lines = append(lines, "absent: "+holders.Describe(needed)+"; queries about that time fail")
+	}
+	if len(others) > 0 {
+		lines = append(lines, "absent: "+holders.Describe(others)+"; other replicas have these spans too")
+	}
+	return lines
+}
+
+// absenceProblems returns a reason if queries need disks that are in no ring.
+func (s *Snapshot) absenceProblems() []Reason {
+	needed := slices.DeleteFunc(s.Absent(""), func(a ringapi.Absence) bool { return !a.Needed })
+	if len(needed) == 0 {
+		return nil
+	}
+	names := holders.Names(needed)
+	return []Reason{{Code: ReasonAbsent, Verdict: Critical, Instances: names,
+		Text: "they need the absent " + JoinSome(names)}}
+}
+
+// recordedAbsences returns the ingesters of tempod that have left a ring, and have spans that may be on only one other
+// ingester. Queries would fail if that one stopped before the others have copied from it.
+func (s *Snapshot) recordedAbsences(r *Ring) (out []absence) {
+	for _, a := range s.Probes().AwayDisks() {
+		if a.Ring == holders.Ingesters && a.Ring == r.Name && !a.InRing && a.State != ringapi.HolderUploaded &&
+			a.Copies < r.ReplicationFactor && !s.hasEntryOf(&a) {
+			out = append(out, absence{a.Name, a.Zone, "absent, and its spans are not copied yet"})
+		}
+	}
+	return out
+}
+
+// KeepsRecords reports whether a process is a tempod that knows of all disks with spans outside the bucket.
+func (p *Process) KeepsRecords() bool { return p.Report != nil && p.Report.KeepsRecords }
