@@ -79,9 +79,7 @@ func (w *world) backUp(step) {
 		return
 	}
 	began := request{time.Now(), time.Now()}
-	present := slices.DeleteFunc(slices.Clone(w.model.spans), func(s *span) bool {
-		return !s.required(began) || w.explainMissing(s, n, began) != nil
-	})
+	present := slices.DeleteFunc(slices.Clone(w.model.spans), func(s *span) bool { return !s.required(began) })
 	code, r := w.runTempod(n, "backup", "--to", backupLocation, "--wait", "1m")
 	if r.Result.ID == "" || (code != exitOK && code != exitIncomplete) {
 		return
@@ -131,7 +129,7 @@ func (w *world) merge(s step) {
 func (w *world) restored(b savedBackup, visible time.Time) {
 	for _, s := range b.spans {
 		if s.storedSince.IsZero() {
-			s.whereabouts = whereabouts{receivedAt: s.receivedAt, uploadedAt: time.Now()}
+			s.uploadedAt = time.Now()
 		}
 	}
 	stored(b.spans, visible)
@@ -152,7 +150,7 @@ func (w *world) rebuild(s step) {
 	w.stores = map[string]*store{"traces": w.newBucket(), "backups": w.stores["backups"]}
 	lost(w.model.spans)
 	for _, s := range w.model.spans {
-		s.whereabouts = whereabouts{}
+		s.uploadedAt = time.Time{}
 	}
 	for _, t := range w.model.traces {
 		t.pinnedAt, t.hiddenFrom = time.Time{}, time.Time{}
@@ -162,7 +160,7 @@ func (w *world) rebuild(s step) {
 	b := w.backups.choose(s[1])
 	code, r := w.runTempod(members[0], "restore", "--from", backupLocation, "--backup", b.id)
 	if code != exitOK && code != b.code {
-		w.violate(ruleComplete, nil, "the restore into an empty bucket exits with %d, want 0: %+v", code, r)
+		w.violate(ruleComplete, "the restore into an empty bucket exits with %d, want 0: %+v", code, r)
 	}
 	w.counts["restores"]++
 	w.restored(b, time.Now())

@@ -16,7 +16,7 @@ import (
 )
 
 // The test reads each block that reaches the bucket. It needs the spans of a block to know what the loss of the block
-// destroys, and to tell a known fault about recent data from the loss of an uploaded span.
+// destroys, and which spans a lost disk cannot have destroyed.
 
 type storedBlock struct {
 	id    block.ID

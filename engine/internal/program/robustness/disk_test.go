@@ -11,17 +11,10 @@ import (
 	"time"
 )
 
-// disk is the data directory of a node. The times are facts for known_test.go; each is zero if it has not happened.
+// disk is the data directory of a node.
 type disk struct {
 	node *node
 	dir  string
-
-	awayUntil   time.Time // when its process last returned
-	leftAt      time.Time // its process was last asked to shut down
-	forgottenAt time.Time
-	lostAt      time.Time
-	// calledSafe says that it was destroyed after ringctl had said that the cluster no longer needs it.
-	calledSafe, downWhenCalledSafe bool
 }
 
 func (w *world) newDisk(n *node) *disk { return &disk{node: n, dir: w.newDirectory(n.name)} }
@@ -34,11 +27,7 @@ func (w *world) newDirectory(name string) string {
 }
 
 // destroyDisk takes the disk of a node that is down. The node gets an empty disk if it starts again.
-func (w *world) destroyDisk(n *node) {
-	if n.disk != nil {
-		n.disk.lostAt, n.disk = time.Now(), nil
-	}
-}
+func (w *world) destroyDisk(n *node) { n.disk = nil }
 
 // moveDisk gives a disk a new directory with a copy of its files. tempod reads the time at which some files were
 // written, so the copies get their times by the virtual clock.

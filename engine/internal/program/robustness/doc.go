@@ -8,7 +8,6 @@
 //
 //   - model_test.go says which spans a result must have, and which it may have.
 //   - promises_test.go says when a request must succeed, and when the headline must admit a failure.
-//   - known_test.go lists the faults of tempod that the test tolerates, each with the narrow case in which it shows.
 //   - steps_test.go lists the steps of a history, and generate_test.go combines them at random.
 //
 // docs/robustness.md explains how to run the test, and how to study a failure.

@@ -208,7 +208,11 @@ func (g *generator) lostDisks() {
 	names := g.someNodes()
 	g.addNodes(choose(g, "stop", "crash"), names)
 	g.addNodes("wipe", names)
-	g.during(func() { g.addNodes("start", names) })
+	g.during(func() {
+		g.addNodes("start", names)
+		g.pause()
+		g.add("give-up")
+	})
 }
 
 func (g *generator) splitNetwork() {
@@ -222,7 +226,9 @@ func (g *generator) bucketFault() {
 	g.during(func() { g.add("bucket %s", bucketUp) })
 }
 
-func (g *generator) rollingRestart() { g.addNodes("restart", choose(g, g.allNodes(), g.someNodes())) }
+func (g *generator) rollingRestart() {
+	g.addNodes(choose(g, "restart", "restart", "replace"), choose(g, g.allNodes(), g.someNodes()))
+}
 
 func (g *generator) resize() {
 	switch partition := g.IntN(partitions); {

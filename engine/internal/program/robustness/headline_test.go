@@ -81,7 +81,7 @@ func (w *world) judgeHeadline(n *node, key series, kind int, failure error) (rep
 	case x.readAt.Sub(since) < headlineDelay:
 		return true
 	case serviceOf(x.before, kind) == model.Working:
-		w.violate(ruleHeadline, nil, "%s at %s still fails after %s, but the headline is %q: %v",
+		w.violate(ruleHeadline, "%s at %s still fails after %s, but the headline is %q: %v",
 			key.what, n.name, x.readAt.Sub(since).Round(time.Second), x.before.Text, failure)
 	default:
 		w.counts["failures that the headline noticed by itself"]++
@@ -94,7 +94,7 @@ func (w *world) judgeHeadline(n *node, key series, kind int, failure error) (rep
 // serve them. It reports whether it should be called again after headlineDelay.
 func (w *world) judgeAlarm() (repeat bool) {
 	x, entrances := w.watch, w.entrances()
-	if x.isCalm || w.facts.wholeSince.IsZero() || w.stores["traces"].condition != bucketUp {
+	if x.isCalm || !w.isWhole() || w.stores["traces"].condition != bucketUp {
 		return false
 	}
 	readAt, h := time.Now(), w.readHeadline()
@@ -118,7 +118,7 @@ func (w *world) judgeAlarm() (repeat bool) {
 	case x.passedAt.IsZero():
 		x.passedAt = time.Now()
 	case readAt.Sub(x.passedAt) >= headlineDelay:
-		w.violate(ruleFalseAlarm, nil, "all requests have succeeded for %s, but the headline is %q",
+		w.violate(ruleFalseAlarm, "all requests have succeeded for %s, but the headline is %q",
 			readAt.Sub(x.passedAt).Round(time.Second), h.Text)
 	}
 	return true

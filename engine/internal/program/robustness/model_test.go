@@ -42,7 +42,8 @@ type span struct {
 	late  bool // it continues its trace
 	// storedSince is the time from which tempod must have the span. It is zero if tempod may lack the span.
 	storedSince time.Time
-	whereabouts
+	// uploadedAt is the time at which it first reached the bucket, and zero while it is not there.
+	uploadedAt time.Time
 }
 
 // request is the time for which a request ran.
@@ -94,8 +95,7 @@ func later(a, b time.Time) time.Time {
 
 // bounds is the model's prediction of one number in a result, such as the count of the spans with one name.
 type bounds struct {
-	required []*span
-	allowed  int
+	required, allowed int
 }
 
 // predict groups the spans of the model as a query does. group returns "" for a span that the query does not match.
@@ -108,7 +108,7 @@ func (m *spanModel) predict(r request, required func(*span, request) bool, group
 		}
 		b := groups[key]
 		if required(s, r) {
-			b.required = append(b.required, s)
+			b.required++
 		}
 		if s.allowed(r) {
 			b.allowed++

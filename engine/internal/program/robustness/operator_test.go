@@ -76,6 +76,22 @@ func (w *world) restart(s step) {
 	}
 }
 
+// replace is a rollout of pods without volumes. It needs no operator, and the model goes on requiring all spans.
+func (w *world) replace(s step) {
+	for _, n := range w.named(s, running) {
+		isCalm := w.isWhole() && w.promises.holds(queries, request{from: time.Now()})
+		if w.layout.shape == shapePartitions || w.lowestFactor() < 3 || !isCalm || !w.awaitCanStop(n) {
+			return
+		}
+		w.stopAllowed()
+		w.shutDown([]*node{n})
+		w.destroyDisk(n)
+		w.launch(n)
+		w.awaitReady([]*node{n})
+		w.counts["replaced disks"]++
+	}
+}
+
 func (w *world) restartNode(n *node) {
 	w.shutDown([]*node{n})
 	w.launch(n)
@@ -129,11 +145,6 @@ func (w *world) drainNode(n *node) bool {
 
 // removeSafely takes away nodes that ringctl has called unnecessary, with their disks.
 func (w *world) removeSafely(nodes []*node) {
-	for _, n := range nodes {
-		if n.disk != nil {
-			n.disk.calledSafe, n.disk.downWhenCalledSafe = true, n.condition != running
-		}
-	}
 	w.shutDown(slices.DeleteFunc(slices.Clone(nodes), func(n *node) bool { return n.condition != running }))
 	for _, n := range nodes {
 		if n.process != nil {
@@ -148,17 +159,6 @@ func (w *world) forget(s step) {
 	for _, n := range w.named(s, down, hanging) {
 		w.forgetNode(n)
 	}
-}
-
-// forgetNode removes a node from all rings. The operator knows that the node is not running, and forces the change.
-func (w *world) forgetNode(n *node) bool {
-	if n.disk != nil {
-		n.disk.forgottenAt = time.Now()
-	}
-	w.counts["forgets"]++
-	return w.apply(2*time.Minute, true, func(ctx context.Context) (*client.Plan, error) {
-		return w.ringctl.PlanForget(ctx, client.ForgetRequest{IDs: []string{n.name}, Everywhere: true, IgnoreMissing: true})
-	})
 }
 
 // setFactor follows docs/recipes/replication-factor.md. If the doctor never allows the next step, the other nodes get

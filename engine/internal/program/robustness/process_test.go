@@ -41,7 +41,6 @@ func (w *world) launch(n *node) {
 	w.must(config.Parse(&cfg, []byte(w.configuration(n))))
 	w.must(cfg.Validate())
 	w.network.change(func() { delete(w.network.dark, n.ip) })
-	w.noteStart(n)
 
 	p := &process{host: &host{network: w.network, ip: n.ip}, ended: make(chan struct{})}
 	ctx, terminate := context.WithCancel(assembly.WithEnvironment(w.ctx, environment{p.host, w.stores}))
@@ -90,7 +89,6 @@ const gracePeriod = 2 * time.Minute
 func (w *world) shutDown(nodes []*node) {
 	for _, n := range nodes {
 		n.process.terminate()
-		n.disk.leftAt = time.Now()
 		w.setCondition(n, stopping)
 	}
 	grace, cancel := context.WithTimeout(w.ctx, gracePeriod)

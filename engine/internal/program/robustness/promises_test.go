@@ -1,6 +1,9 @@
 package robustness
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // A test that accepts every refusal proves little. These rules demand an answer wherever the manual promises one.
 const (
@@ -48,6 +51,11 @@ type promises struct {
 	from      [2]time.Time // the end of the recovery
 	// outageSince is the start of the present faults. It is zero while all processes and the bucket work.
 	outageSince time.Time
+	// wiped are the nodes whose lost disk the others may not have made up for yet. If the faults exceed the margin
+	// meanwhile, spans may be lost, and queries may fail until an operator gives them up.
+	wiped         []*node
+	abandonedAt   time.Time
+	needsOperator bool
 }
 
 // holds reports whether a request was certain to succeed.
@@ -64,10 +72,13 @@ func (p *promises) excuse(d time.Duration, kinds ...int) {
 
 // reassess follows every fault and every repair.
 func (w *world) reassess() {
-	w.noteChange()
 	p := &w.promises
 	beyond := w.isSplit() || w.exceedsMargin(func(n *node) bool { return n.condition != running })
-	suspended := [2]bool{writes: beyond, queries: beyond || w.stores["traces"].condition != bucketUp}
+	mayLag := func(n *node) bool { return n.condition != running || time.Since(n.backAt) < recoveryTime }
+	p.wiped = slices.DeleteFunc(p.wiped, func(n *node) bool { return !n.replica || !mayLag(n) })
+	isThin := beyond || w.exceedsMargin(mayLag) || time.Since(p.abandonedAt) < recoveryTime
+	p.needsOperator = p.needsOperator || (len(p.wiped) > 0 && isThin)
+	suspended := [2]bool{writes: beyond, queries: beyond || p.needsOperator || w.stores["traces"].condition != bucketUp}
 	recovery := [2]time.Duration{writes: recoveryTime, queries: w.recoveryOfQueries()}
 	for kind := range suspended {
 		if p.suspended[kind] && !suspended[kind] {
@@ -76,17 +87,22 @@ func (w *world) reassess() {
 	}
 	p.suspended = suspended
 	// A replica that has just returned may not have caught up.
-	if w.exceedsMargin(func(n *node) bool { return n.condition != running || time.Since(n.backAt) < recoveryTime }) {
+	if w.exceedsMargin(mayLag) {
 		p.excuse(recovery[writes], writes)
 		p.excuse(recovery[queries], queries)
 	}
-	switch isSound := !w.facts.wholeSince.IsZero() && w.stores["traces"].condition == bucketUp; {
+	switch isSound := w.isWhole() && w.stores["traces"].condition == bucketUp; {
 	case isSound:
 		p.outageSince = time.Time{}
 	case p.outageSince.IsZero():
 		p.outageSince = time.Now()
 	}
 	w.watch = &watch{doubts: map[series]time.Time{}}
+}
+
+// isWhole reports whether all members run and reach each other.
+func (w *world) isWhole() bool {
+	return !w.isSplit() && len(w.nodesWhere(func(n *node) bool { return n.isMember() && n.condition != running })) == 0
 }
 
 func (w *world) isSplit() bool { return len(w.network.sides) > 0 }
@@ -155,7 +171,7 @@ func (w *world) judgeOutcome(n *node, p *process, kind int, what string, r reque
 			return false
 		}
 		if w.promises.holds(kind, r) {
-			w.violate(ruleAvailable, nil, "%s at %s failed: %v", what, n.name, failure)
+			w.violate(ruleAvailable, "%s at %s failed: %v", what, n.name, failure)
 			return false
 		}
 	}
@@ -166,7 +182,7 @@ func (w *world) judgeOutcome(n *node, p *process, kind int, what string, r reque
 func (w *world) requireReady(nodes []*node) {
 	for _, n := range nodes {
 		if w.violation == nil && !w.awaitReady([]*node{n}) {
-			w.violate(ruleReady, nil, "%s", n.whyNotReady())
+			w.violate(ruleReady, "%s", n.whyNotReady())
 		}
 	}
 }
@@ -175,6 +191,6 @@ func (w *world) requireReady(nodes []*node) {
 func (w *world) noteExit(n *node, err error) {
 	w.note("  %s has ended: %v", n.name, err)
 	if w.promises.holds(queries, request{from: time.Now().Add(-time.Minute)}) {
-		w.violate(ruleReady, nil, "%s has ended by itself: %v", n.name, err)
+		w.violate(ruleReady, "%s has ended by itself: %v", n.name, err)
 	}
 }

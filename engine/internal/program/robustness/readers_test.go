@@ -103,8 +103,6 @@ type query struct {
 	run      func(context.Context, *traceclient.Client) (map[string]int, error)
 	group    func(*span) string // see [spanModel.predict]
 	required func(*span, request) bool
-	// wholeTraces says that a span matches only together with the root of its trace.
-	wholeTraces bool
 }
 
 // ask runs a query, and compares its result with the model. repeat is the result of [world.judgeOutcome].
@@ -128,32 +126,15 @@ func (w *world) compare(n *node, q query, r request, got map[string]int) {
 	want := w.model.predict(r, q.required, q.group)
 	for _, key := range slices.Sorted(maps.Keys(got)) {
 		if got[key] > want[key].allowed {
-			w.violate(ruleOnce, nil, "%s at %s has %d spans of %s, want at most %d",
+			w.violate(ruleOnce, "%s at %s has %d spans of %s, want at most %d",
 				q.what, n.name, got[key], key, want[key].allowed)
 		}
 	}
 	for _, key := range slices.Sorted(maps.Keys(want)) {
-		required := want[key].required
-		if got[key] >= len(required) {
-			continue
+		if got[key] < want[key].required {
+			w.violate(ruleComplete, "%s at %s has %d spans of %s, want at least %d",
+				q.what, n.name, got[key], key, want[key].required)
 		}
-		var known *knownFault
-		unexplained := 0
-		for _, s := range required {
-			fault := w.explainMissing(s, n, r)
-			if q.wholeTraces {
-				fault = cmp.Or(fault, w.explainMissing(s.trace.spans[0], n, r))
-			}
-			known = cmp.Or(known, fault)
-			if fault == nil {
-				unexplained++
-			}
-		}
-		if got[key] < unexplained {
-			known = nil
-		}
-		w.violate(ruleComplete, known, "%s at %s has %d spans of %s, want at least %d",
-			q.what, n.name, got[key], key, len(required))
 	}
 }
 
@@ -217,7 +198,7 @@ func (w *world) search() query {
 // searchWholeTraces finds the late spans through their roots.
 func (w *world) searchWholeTraces() query {
 	return query{
-		what: "a search with >>", run: w.runSearch(`{ kind = server } >> { span.part = "late" }`), wholeTraces: true,
+		what: "a search with >>", run: w.runSearch(`{ kind = server } >> { span.part = "late" }`),
 		required: func(s *span, r request) bool { return s.required(r) && s.trace.spans[0].required(r) },
 		group: func(s *span) string {
 			if !s.late {

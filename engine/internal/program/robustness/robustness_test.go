@@ -23,7 +23,6 @@ var (
 	runFor      = flag.Duration("for", 0, "play random histories for this real time, instead of a number of them")
 	shortenRuns = flag.Int("shorten", 40, "the number of runs with which a failed history is shortened")
 	matching    = flag.String("matching", "", "play only the random histories whose text matches this regular expression")
-	find        = flag.String("find", "", "do not tolerate the known fault with this name")
 	historyFile = flag.String("history", "", "TestSavedHistories plays only this file")
 	logFile     = flag.String("logs", "", "write the logs of all processes to this file")
 )
@@ -31,10 +30,7 @@ var (
 func testOptions(t *testing.T) options {
 	t.Helper()
 	testsize.NotShort(t)
-	o := options{tolerated: knownFaults}
-	if *find != "" {
-		o = o.without(t, *find)
-	}
+	var o options
 	if *logFile != "" {
 		f, err := os.Create(*logFile)
 		if err != nil {
@@ -46,22 +42,8 @@ func testOptions(t *testing.T) options {
 	return o
 }
 
-// without returns options that do not tolerate a known fault.
-func (o options) without(t *testing.T, name string) options {
-	t.Helper()
-	isIt := func(k *knownFault) bool { return k.name == name }
-	if !slices.ContainsFunc(knownFaults, isIt) {
-		t.Fatalf("known_test.go has no fault %q", name)
-	}
-	o.tolerated = slices.DeleteFunc(slices.Clone(o.tolerated), isIt)
-	return o
-}
-
 func describe(h history, o outcome) string {
 	text := fmt.Sprintf("broken rule: %s\n%s\n", o.violation.rule, o.violation.text)
-	if known := o.violation.known; known != nil {
-		text += fmt.Sprintf("This is the known fault %s. %s\n", known.name, known.text)
-	}
 	return fmt.Sprintf("%s\nwhat happened:\n%s\n\nthe history, for a file in testdata:\n%s",
 		text, strings.Join(o.diary, "\n"), h)
 }
@@ -134,24 +116,6 @@ func TestSavedHistories(t *testing.T) {
 				t.Error(describe(h, result))
 			} else if *historyFile != "" {
 				t.Logf("%s\n%v", strings.Join(result.diary, "\n"), result.counts)
-			}
-		})
-	}
-}
-
-// TestKnownFaultsStillShow keeps the list of known faults short, and proves that the test notices each of them.
-func TestKnownFaultsStillShow(t *testing.T) {
-	testsize.OnlyLong(t)
-	o := testOptions(t)
-	for _, fault := range knownFaults {
-		t.Run(fault.name, func(t *testing.T) {
-			h := readHistory(t, filepath.Join("testdata", "known", fault.name+".txt"))
-			switch result := play(t, h, o.without(t, fault.name)); {
-			case result.violation == nil:
-				t.Errorf("got no violation, want the fault; if it is fixed, remove it from known_test.go\n%s\n%v",
-					strings.Join(result.diary, "\n"), result.counts)
-			case result.violation.known != fault:
-				t.Error(describe(h, result))
 			}
 		})
 	}

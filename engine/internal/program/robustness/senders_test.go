@@ -87,13 +87,6 @@ func (w *world) send(s step) {
 func (w *world) export(n *node, p *process, spans []*span) (acknowledged, repeat bool) {
 	body, err := proto.Marshal(encode(spans))
 	w.must(err)
-	var disks []*disk
-	for _, replica := range w.nodesWhere(func(n *node) bool { return n.replica && n.process != nil }) {
-		disks = append(disks, replica.disk)
-	}
-	for _, s := range spans {
-		s.receivedAt = time.Now()
-	}
 	r, generation := request{from: time.Now()}, w.stores["traces"]
 	w.call(n, otlpPort, func(api *traceclient.Client) {
 		var response *traceclient.Response
@@ -109,7 +102,6 @@ func (w *world) export(n *node, p *process, spans []*span) (acknowledged, repeat
 	if err == nil && generation == w.stores["traces"] {
 		w.counts["acknowledged exports"]++
 		stored(spans, r.to)
-		w.noteAcknowledged(spans, disks)
 	}
 	return err == nil, w.judgeOutcome(n, p, writes, "an export", r, err)
 }

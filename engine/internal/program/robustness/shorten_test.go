@@ -15,7 +15,7 @@ func shorten(h history, failed outcome, tries int, run func(history) outcome) (h
 			return false
 		}
 		o := run(candidate)
-		if v := o.violation; v == nil || v.rule != want.rule || v.known != want.known {
+		if v := o.violation; v == nil || v.rule != want.rule {
 			return false
 		}
 		h, failed = candidate, o

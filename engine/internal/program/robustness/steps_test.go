@@ -22,8 +22,10 @@ var stepKinds = map[string]func(*world, step){
 	"lose-block": (*world).loseBlock, // NAME: removes the newest block that has spans of the export
 
 	"restart":    (*world).restart,      // NODE…: restarts each node in turn, when can-stop allows that
+	"replace":    (*world).replace,      // NODE…: the same onto empty disks, if each span has three copies
 	"drain":      (*world).drain,        // NODE: drains an ingester, and removes it with its disk
 	"forget":     (*world).forget,       // NODE: removes a node that is not running from all rings
+	"give-up":    (*world).giveUp,       // forgets the absent replicas that the doctor names, if all members run
 	"factor":     (*world).setFactor,    // N: changes the replication factor as the manual says
 	"deactivate": (*world).deactivate,   // PARTITION
 	"activate":   (*world).activate,     // PARTITION
@@ -82,7 +84,7 @@ func (w *world) bringBack(n *node) {
 		return
 	}
 	w.network.change(func() { n.process.host.frozen = false })
-	n.backAt, n.disk.awayUntil = time.Now(), time.Now()
+	n.backAt = time.Now()
 	if n.front {
 		w.promises.excuse(resumeTime, writes, queries)
 	}
@@ -92,7 +94,9 @@ func (w *world) bringBack(n *node) {
 func (w *world) wipe(s step) {
 	for _, n := range w.named(s, down) {
 		w.destroyDisk(n)
+		w.promises.wiped = append(w.promises.wiped, n)
 	}
+	w.reassess()
 }
 
 // canSpare reports whether the other members can do the work of a replica for good.
@@ -112,6 +116,7 @@ func (w *world) abandon(s step) {
 	for _, n := range w.named(s, down) {
 		if w.canSpare(n) && w.forgetNode(n) {
 			w.destroyDisk(n)
+			w.promises.abandonedAt = time.Now()
 			w.setCondition(n, retired)
 			w.promises.excuse(w.recoveryAfterLoss(), queries)
 		}
@@ -119,9 +124,6 @@ func (w *world) abandon(s step) {
 }
 
 func (w *world) split(s step) {
-	if w.isSplit() {
-		w.facts.splitUntil = time.Now()
-	}
 	w.network.change(func() {
 		clear(w.network.sides)
 		for _, n := range w.nodes {
@@ -152,6 +154,7 @@ func (w *world) recover(step) {
 		}
 	}
 	w.sleep(time.Until(later(w.promises.from[writes], w.promises.from[queries])))
+	w.giveUp(nil)
 	w.requireReady(members)
 	for _, s := range w.model.spans {
 		w.sleep(max(time.Until(s.storedSince), 0)) // for a restore

@@ -46,7 +46,6 @@ type world struct {
 	model      spanModel
 	promises   promises
 	watch      *watch
-	facts      facts
 	users      users
 	backups    backups
 	blocks     []storedBlock // that have reached the bucket, oldest first
@@ -57,8 +56,7 @@ type world struct {
 
 // options are the same for all histories of a test.
 type options struct {
-	tolerated []*knownFault
-	logs      io.Writer // of all processes; may be nil
+	logs io.Writer // of all processes; may be nil
 }
 
 // outcome is the result of a history.
@@ -73,8 +71,6 @@ type outcome struct {
 type violation struct {
 	rule string // of model_test.go or promises_test.go
 	text string
-	// known is the entry of known_test.go that describes it, if that entry is switched off. Otherwise it is nil.
-	known *knownFault
 }
 
 const adminToken = "0123456789abcdef0123456789abcdef"
@@ -149,9 +145,9 @@ func (w *world) open() {
 	}
 	w.requireReady(w.nodes[:initial])
 	w.sleep(30 * time.Second)
-	w.promises, w.facts = promises{}, facts{} // the history begins with a healthy cluster
+	w.promises = promises{} // the history begins with a healthy cluster
 	for _, n := range w.nodes[:initial] {
-		n.backAt, n.disk.awayUntil = time.Time{}, time.Time{}
+		n.backAt = time.Time{}
 	}
 	w.startUsers()
 }
@@ -209,14 +205,10 @@ func (w *world) note(format string, args ...any) {
 	}
 }
 
-// violate reports that a rule is broken, unless a tolerated fault explains that. known may be nil.
-func (w *world) violate(rule string, known *knownFault, format string, args ...any) {
-	switch {
-	case w.violation != nil || w.ctx.Err() != nil:
-	case known != nil && slices.Contains(w.tolerated, known):
-		w.counts["known fault "+known.name]++
-	default:
-		w.violation = &violation{rule, fmt.Sprintf(format, args...), known}
+// violate reports that a rule is broken.
+func (w *world) violate(rule, format string, args ...any) {
+	if w.violation == nil && w.ctx.Err() == nil {
+		w.violation = &violation{rule, fmt.Sprintf(format, args...)}
 		w.note("VIOLATION: %s", w.violation.text)
 	}
 }
