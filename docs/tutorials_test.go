@@ -113,6 +113,7 @@ func readings(pages map[string]string) map[string]reading {
 				"ingester-4 ACTIVE unhealthy", "forget ingester ingester-4 done", "true in", "ok +1 ok +1",
 			},
 		},
+		"recipes/power-cut.md": {before: practiceFiles},
 		"recipes/hot-ingester.md": {
 			replace: map[string]string{ // the shard differs between runs
 				"--instance ingester-a-2": "--instance $(ringctl members ingester --tenant noisy -o name | tail -n 1)",

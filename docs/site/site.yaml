@@ -27,6 +27,7 @@ nav:
       - recipes/practice.md
   - Recipes:
       - recipes/troubleshooting.md
+      - recipes/power-cut.md
       - operations.md
       - Operate rings:
           - recipes/ringctl.md
