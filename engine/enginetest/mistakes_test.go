@@ -75,6 +75,7 @@ func TestTheFixForAZoneInTwoSpellings(t *testing.T) {
 	c := newCluster(t)
 	o := newOperator(t, c.add("ingester", "ingester-0", "eu-1a"))
 	odd := c.add("ingester", "ingester-1", "EU-1A")
+	o.await("ingester-1", "members", "ingester") // the fix reads only the view of the seed
 	o.paste(o.awaitFinding("zone-spelling", `"EU-1A" is the zone of ingester-1`, "`instance.zone`"), "EU-1A")
 
 	c.restartWith(odd, "--instance.zone=eu-1a")
