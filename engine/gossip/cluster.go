@@ -92,6 +92,9 @@ func open(cfg Config, codecs []Codec, logger *slog.Logger, reg prometheus.Regist
 		queue: newQueue(heartbeatRounds * cfg.GossipInterval), roster: newRoster(nil), watch: newWatchers(cfg.NotifyInterval > 0), store: NewStore(append(codecs[:len(codecs):len(codecs)], BeaconCodec{}), opt),
 		inbox: make(chan []byte, cfg.ProcessedMessagesQueueSize), joined: make(chan struct{}), closed: make(chan struct{}),
 	}
+	if cfg.Meter != nil {
+		c.net = meteredNetwork{nw, cfg.Meter, c.roster}
+	}
 	c.kin, c.membersChanged = newKin(cfg.Identity), make(chan struct{}, 1)
 	c.roster.notify = func(n Node) {
 		c.queue.mayShorten.Store(c.roster.allRead(shortVersion))
@@ -403,6 +406,7 @@ func (d clusterDelegate) NodeMeta(int) []byte {
 		return nil
 	}
 	meta := Meta{Instance: d.c.cfg.Instance, HTTPPort: d.c.cfg.HTTPPort, Storage: d.c.kin.mark()}
+	meta.InstanceZone = d.c.cfg.Meter.Zone()
 	b, _ := AppendMeta(nil, meta) // rings refuse longer IDs
 	return b
 }

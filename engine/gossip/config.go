@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/gossip/wire"
+	"github.com/ringctl/ringctl/engine/internal/transport/traffic"
 )
 
 // Config holds the settings of a [Cluster]. The YAML keys are those of Tempo's `memberlist` block; keys that exist
@@ -88,6 +89,10 @@ type Config struct {
 	Memory Memory `yaml:"-"`
 	// Network replaces the TCP connections of the operating system. Nil: it does not.
 	Network Network `yaml:"-"`
+	// Meter counts the bytes of gossip, and has the zone for the [Meta] of the node. It may be nil.
+	//
+	// Not for use outside this module.
+	Meter *traffic.Meter `yaml:"-"`
 }
 
 // DefaultConfig returns Tempo's defaults, except that RejoinInterval is one minute and entries dated more than ten

@@ -1,6 +1,7 @@
 package gossip
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"sync"
@@ -15,11 +16,12 @@ import (
 type roster struct {
 	mu     sync.Mutex
 	nodes  map[string]memberlist.Node
-	notify func(Node) // called with memberlist's lock held: it must not block or call memberlist; may be nil
+	zones  map[string]string // by address, of the nodes that name one
+	notify func(Node)        // called with memberlist's lock held: it must not block or call memberlist; may be nil
 }
 
 func newRoster(notify func(Node)) *roster {
-	return &roster{nodes: map[string]memberlist.Node{}, notify: notify}
+	return &roster{nodes: map[string]memberlist.Node{}, zones: map[string]string{}, notify: notify}
 }
 
 func nodeOf(n *memberlist.Node) Node {
@@ -30,18 +32,31 @@ func nodeOf(n *memberlist.Node) Node {
 }
 
 func (r *roster) set(n *memberlist.Node, state NodeState) {
+	node := nodeOf(n)
+	node.State = state
 	r.mu.Lock()
+	if old, ok := r.nodes[n.Name]; ok {
+		delete(r.zones, wire.HostPort(old.Addr, int(old.Port)))
+	}
 	if state == NodeAlive {
 		r.nodes[n.Name] = *n
+		if zone := cmp.Or(node.Meta.InstanceZone, node.Meta.Zone); zone != "" {
+			r.zones[node.Addr] = zone
+		}
 	} else {
 		delete(r.nodes, n.Name)
 	}
 	r.mu.Unlock()
 	if r.notify != nil {
-		node := nodeOf(n)
-		node.State = state
 		r.notify(node)
 	}
+}
+
+// zoneAt returns the zone of the living node at an address, or "".
+func (r *roster) zoneAt(addr string) string {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.zones[addr]
 }
 
 // NotifyJoin implements memberlist.EventDelegate.

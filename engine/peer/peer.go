@@ -3,8 +3,9 @@
 // A [Client] keeps one connection per address and closes idle ones. Calls to the node's own address stay in the process:
 // its components are registered with [Client.Serve], and [Register] serves the same components to other nodes.
 //
-// Deadlines come with the context. Nothing is retried here, because the caller knows the other replicas. Every request
-// carries a protocol version (request.go); the messages are in peerpb/peer.proto.
+// Deadlines come with the context. Failed calls are not retried here, because the caller knows the other replicas.
+// Every request carries a protocol version (request.go); the messages are in peerpb/peer.proto. Spans and results are
+// compressed if the other node can read that (compressed.go).
 package peer
 
 import (
@@ -24,6 +25,8 @@ import (
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/keepalive"
 
+	"github.com/ringctl/ringctl/engine/internal/transport/compression"
+	"github.com/ringctl/ringctl/engine/internal/transport/traffic"
 	"github.com/ringctl/ringctl/engine/panics"
 	"github.com/ringctl/ringctl/engine/peer/peerpb"
 	"github.com/ringctl/ringctl/engine/query"
@@ -68,6 +71,7 @@ type Client struct {
 	queriers *Client // see CallQueriersWith
 	dialer   grpc.DialOption
 	cluster  Cluster // may be nil
+	wire     *wire
 
 	mu       sync.Mutex
 	conns    map[string]*conn
@@ -79,17 +83,29 @@ type Client struct {
 	generator Generator
 }
 
+// wire holds what all connections of a process share.
+type wire struct {
+	compression Compression
+	codec       *compression.Codec
+	meter       *traffic.Meter // may be nil
+}
+
 type conn struct {
 	*grpc.ClientConn
-	used   time.Time
-	silent atomic.Bool // see patience
-	probes probes
+	addr       string
+	wire       *wire
+	used       time.Time
+	silent     atomic.Bool // see patience
+	probes     probes
+	lacksTwins atomic.Bool // the node is of a release without compression
+	ledger     ledger
 }
 
 // NewClient creates a client, which uses TLS if conf is not nil, see [Credentials].
 func NewClient(conf func() *tls.Config) *Client {
 	return &Client{
 		creds: Credentials(conf), dialer: grpc.EmptyDialOption{}, conns: map[string]*conn{}, replicas: map[Role]Replica{},
+		wire: &wire{codec: compression.New(maxMessage, defaultDictionaryMemory)},
 	}
 }
 
@@ -106,7 +122,10 @@ func (c *Client) DialWith(dial func(ctx context.Context, addr string) (net.Conn,
 }
 
 // CallQueriersWith gives jobs connections of their own, with another configuration. Call it before the first call.
-func (c *Client) CallQueriersWith(conf func() *tls.Config) { c.queriers = NewClient(conf) }
+func (c *Client) CallQueriersWith(conf func() *tls.Config) {
+	c.queriers = NewClient(conf)
+	c.queriers.wire = c.wire
+}
 
 // Serve registers the components of this process, whose address in the rings is addr. Call it once, before the first call.
 func (c *Client) Serve(addr string, replicas map[Role]Replica, querier Querier) {
@@ -142,8 +161,10 @@ func (c *Client) dial(addr string) (*conn, error) {
 		have.used = time.Now()
 		return have, nil
 	}
+	opened := &conn{addr: addr, wire: c.wire, used: time.Now()}
 	cc, err := grpc.NewClient("passthrough:///"+addr,
-		grpc.WithTransportCredentials(c.creds), c.dialer, grpc.WithUnaryInterceptor(c.nameCluster),
+		grpc.WithTransportCredentials(counting{c.creds, &opened.ledger}), c.dialer,
+		grpc.WithChainUnaryInterceptor(c.nameCluster, opened.compress, opened.count),
 		grpc.WithNoProxy(), // HTTPS_PROXY is the way out of the network, such as to the bucket
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(maxMessage), grpc.MaxCallSendMsgSize(maxMessage)),
 		grpc.WithInitialWindowSize(1<<20), grpc.WithInitialConnWindowSize(8<<20), grpc.WithWriteBufferSize(pushBuffer),
@@ -152,7 +173,7 @@ func (c *Client) dial(addr string) (*conn, error) {
 	if err != nil {
 		return nil, fmt.Errorf("dial %s: %w", addr, err)
 	}
-	opened := &conn{ClientConn: cc, used: time.Now()}
+	opened.ClientConn = cc
 	c.conns[addr] = opened
 	return opened, nil
 }

@@ -21,6 +21,7 @@ import (
 
 // Register serves the components of this process, see [Client.Serve], on a gRPC server.
 func Register(s grpc.ServiceRegistrar, c *Client) {
+	s = withTwins{s, c.wire}
 	peerpb.RegisterReplicaServer(s, replicaServer{c: c})
 	peerpb.RegisterQuerierServer(s, querierServer{c: c})
 	peerpb.RegisterMetricsGeneratorServer(s, generatorServer{c: c})
@@ -48,8 +49,8 @@ const streamWorkers = 16
 // maxStreams bounds the calls in progress on one connection. Further calls of a node wait.
 const maxStreams = 5000
 
-// smallRequests decompresses requests of at most maxCompressed bytes. Nodes do not compress; without this limit, each small
-// message of an attacker could take maxMessage bytes.
+// smallRequests decompresses requests of at most maxCompressed bytes. Nodes do not use gRPC's compression; without this
+// limit, each small message of an attacker could take maxMessage bytes.
 type smallRequests struct{}
 
 const maxCompressed = 1 << 20

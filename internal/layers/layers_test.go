@@ -75,7 +75,7 @@ var layers = map[string]string{
 	holders:                               "engine/ring engine/ringapi internal/humanize",
 
 	// transport
-	"engine/gossip":                     "internal/clock engine/security engine/naming engine/metric engine/gossip/wire",
+	"engine/gossip":                     "internal/clock engine/security engine/naming engine/metric engine/gossip/wire" + meter,
 	"engine/gossip/wire":                "engine/naming",                               // messages as bytes, so that observers need no memberlist
 	"engine/kv":                         "internal/clock engine/ring engine/partition", // typed views of the two codecs
 	"engine/kv/memkv":                   "engine/kv",
@@ -87,11 +87,14 @@ var layers = map[string]string{
 	"engine/kv/kvtest":                  "engine/kv engine/ring engine/partition",
 	"engine/membership": "engine/naming engine/metric engine/ring engine/partition engine/kv" +
 		" internal/clock engine/ringapi engine/durable", // errors and audit records of the admin API
-	"engine/peer":                       "internal/clock engine/panics engine/trace engine/columnar engine/traceql engine/peer/peerpb engine/internal/support/querycost" + queries,
+	"engine/peer":                       peerImports,
 	"engine/internal/support/awsauth":   "",
 	"engine/internal/support/azureauth": "",
 	"engine/spanlog":                    "engine/security engine/tenant engine/trace engine/metric engine/ringapi engine/secret",
 	"engine/peer/peerpb":                "",
+
+	"engine/internal/transport/compression": "",
+	"engine/internal/transport/traffic":     "engine/metric",
 	// storage
 	"engine/durable":             "", // files that survive a power cut
 	"engine/folderlock":          "", // one process per folder
@@ -307,6 +310,10 @@ const (
 
 	receiverImports = "engine/auth engine/connlimit engine/internal/support/awsauth engine/metric engine/panics" +
 		" engine/receiver/translator engine/spanlog engine/ringapi engine/internal/support/outcomes" + domain
+	peerImports = "internal/clock engine/panics engine/trace engine/columnar engine/traceql engine/peer/peerpb" +
+		" engine/internal/support/querycost engine/internal/transport/compression" + meter + queries
+	meter = " engine/internal/transport/traffic"
+
 	distributorImports = "engine/metric engine/membership engine/peer engine/spanlog engine/internal/support/outcomes" + domain
 
 	frontendImports = "engine/internal/domain/tracediff engine/internal/components/tracepart engine/catalog engine/block" +

@@ -35,15 +35,19 @@ type Meta struct {
 	HTTPPort uint16 `json:",omitempty"`
 	// Storage marks the bucket of a node with an instance, "" if it is unknown.
 	Storage string `json:"-"`
+	// InstanceZone is the zone of a node with an instance, "" if it is unknown. Unlike Zone, it does not change how
+	// nodes of dskit route their gossip.
+	InstanceZone string `json:"-"`
 }
 
 const (
 	metaVersion = 1
 	maxMetaZone = 16 // bytes
-	// metaTempod starts the metadata of tempod: HTTP port, length of the instance ID, instance ID, and the mark of
-	// the storage. dskit takes it for an unknown version.
+	// metaTempod starts the metadata of tempod: HTTP port, length of the instance ID, instance ID, and then the
+	// mark of the storage and the zone, each after its length. dskit takes it for an unknown version.
 	metaTempod      = 0xd1
 	maxMetaInstance = 255 // bytes
+	maxMeta         = 512 // bytes, the limit of memberlist
 )
 
 // ParseMeta reads the metadata of a node: version byte 1, role byte, length of the zone, zone. Empty metadata and
@@ -54,9 +58,8 @@ func ParseMeta(b []byte) Meta {
 	if len(b) > 4 && b[0] == metaTempod && b[3] > 0 && len(b) >= 4+int(b[3]) {
 		instance, rest := b[4:4+int(b[3])], b[4+int(b[3]):]
 		m := Meta{Role: RoleMember, HTTPPort: binary.BigEndian.Uint16(b[1:]), Instance: string(instance)}
-		if len(rest) > 0 && len(rest) > int(rest[0]) {
-			m.Storage = string(rest[1 : 1+int(rest[0])])
-		}
+		m.Storage, rest = cutMetaField(rest)
+		m.InstanceZone, _ = cutMetaField(rest)
 		return m
 	}
 	if len(b) < 3 || b[0] != metaVersion {
@@ -69,7 +72,17 @@ func ParseMeta(b []byte) Meta {
 	return m
 }
 
-// AppendMeta appends the metadata bytes of m to b. Zones longer than 16 bytes cannot be written.
+// cutMetaField reads a text after its length. A field that is missing or truncated is empty.
+func cutMetaField(b []byte) (field string, rest []byte) {
+	if len(b) == 0 || len(b) <= int(b[0]) {
+		return "", nil
+	}
+	end := 1 + int(b[0])
+	return string(b[1:end]), b[end:]
+}
+
+// AppendMeta appends the metadata bytes of m to b. Zones longer than 16 bytes cannot be written. An InstanceZone that
+// does not fit is left out.
 func AppendMeta(b []byte, m Meta) ([]byte, error) {
 	if len(m.Instance) > maxMetaInstance {
 		return nil, fmt.Errorf("node metadata: instance ID %q is longer than %d bytes", m.Instance, maxMetaInstance)
@@ -80,8 +93,16 @@ func AppendMeta(b []byte, m Meta) ([]byte, error) {
 	if m.Instance != "" {
 		b = binary.BigEndian.AppendUint16(append(b, metaTempod), m.HTTPPort)
 		b = append(append(b, byte(len(m.Instance))), m.Instance...)
-		if m.Storage != "" {
+		const headers = 6 // the version, the port and three lengths
+		zone := m.InstanceZone
+		if len(zone) > maxMetaInstance || headers+len(m.Instance)+len(m.Storage)+len(zone) > maxMeta {
+			zone = ""
+		}
+		if m.Storage != "" || zone != "" {
 			b = append(append(b, byte(len(m.Storage))), m.Storage...)
+		}
+		if zone != "" {
+			b = append(append(b, byte(len(zone))), zone...)
 		}
 		return b, nil
 	}

@@ -817,6 +817,7 @@ keys:
     create_new_traces: any
     graceful_shutdown_timeout: any
     grpc_collect_max_streams_by_conn: any
+    grpc_compression: {ingester: any, live_store: any, metrics_generator: any, querier: any}
     grpc_listen_address: any
     grpc_listen_conn_limit: any
     grpc_listen_network: any

@@ -38,6 +38,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/support/machine"
 	"github.com/ringctl/ringctl/engine/internal/support/memory"
 	"github.com/ringctl/ringctl/engine/internal/transport/remotecache"
+	"github.com/ringctl/ringctl/engine/internal/transport/traffic"
 	"github.com/ringctl/ringctl/engine/kubernetes"
 	"github.com/ringctl/ringctl/engine/peer"
 	"github.com/ringctl/ringctl/engine/querier"
@@ -245,6 +246,8 @@ func (e *Engine) openRings() (err error) {
 		file := membersFile{filepath.Join(e.cfg.Storage.Trace.WAL.Path, "gossip-members"), e.log}
 		e.cfg.Memberlist.Memory = recordedMembers{file, sync.OnceValue(e.recordedAddresses)}
 	}
+	meter := traffic.NewMeter(e.cfg.Instance.Zone, e.reg)
+	e.cfg.Memberlist.Meter = meter
 	grpcPort := e.grpc.Addr().(*net.TCPAddr).Port
 	if e.rings, err = openRings(&e.cfg, grpcPort, e.tls, &e.ready, e.log, e.reg); err != nil {
 		return err
@@ -261,6 +264,8 @@ func (e *Engine) openRings() (err error) {
 	}
 	e.peers.DialWith(e.dialer())
 	e.peers.Bound(e.memory)
+	e.peers.SetCompression(e.callCompression())
+	e.peers.SetMeter(meter)
 	e.closers = append(e.closers, e.peers.Close)
 	e.services = append(e.services, service{"idle connections", e.closeIdle})
 	return nil

@@ -192,7 +192,7 @@ func newGRPCServer(
 		creds = peer.OrPlain(creds, security.StartsTLS)
 	}
 	options := append(peer.ServerOptions(), grpc.Creds(creds), grpc.InTapHandle(tokens.Tap(accessOfMethod)),
-		c.RefuseOtherClusters())
+		c.NameZone(), c.RefuseOtherClusters())
 	srv := grpcserve.New(shutdownGrace, append(options, more...)...)
 	peer.Register(srv, c)
 	if f != nil {

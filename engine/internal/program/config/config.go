@@ -81,6 +81,8 @@ type ServerConfig struct {
 	// HTTPTLS and GRPCTLS replace the certificates of the tls block for these ports.
 	HTTPTLS *security.ListenerConfig `yaml:"http_tls_config,omitempty"`
 	GRPCTLS *security.ListenerConfig `yaml:"grpc_tls_config,omitempty"`
+	// GRPCCompression has the compression of this process's calls to other nodes.
+	GRPCCompression CallCompression `yaml:"grpc_compression"`
 	// AdminAddress is the host:port for profiles, the configuration and the log level. Empty: none.
 	AdminAddress string `yaml:"admin_listen_address"`
 	LogLevel     string `yaml:"log_level"`  // debug, info, warn, error

@@ -52,6 +52,7 @@ func Default(target, dataDir string) Config {
 	c.Target = target
 	c.Instance.ID, _ = os.Hostname()
 	c.Server = ServerConfig{HTTPPort: 3200, GRPCPort: 9095, AdminAddress: DefaultAdminAddress, LogLevel: "info", LogFormat: "logfmt"}
+	c.Server.GRPCCompression = defaultCallCompression()
 	c.Memory = MemoryConfig{Auto: true, Ratio: 0.8}
 	c.Distributor = defaultDistributor()
 	c.Ingester.Recent = defaultRecent()

@@ -38,6 +38,7 @@ func (c *Config) Validate() error {
 	p.check(c.Worker.MaxBackupAge >= 0, "backend_worker.max_backup_age is negative; 0s turns the warning off")
 	p.check(c.Worker.Compaction.RemoveCopiesAfter >= 0, "backend_worker.compaction.remove_copies_after is negative")
 	p.check(c.Tenants.Max >= 0, "tenants.max_tenants is %d; use a number of tenants, or 0 for no limit", c.Tenants.Max)
+	p.callCompression(c.Server.GRPCCompression)
 	p.oneOf("server.log_level", c.Server.LogLevel, "debug", "info", "warn", "error")
 	p.oneOf("server.log_format", c.Server.LogFormat, "logfmt", "json")
 	p.check(c.Memory.Limit == 0 || c.Memory.Limit >= minMemory,

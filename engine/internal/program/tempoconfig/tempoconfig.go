@@ -212,6 +212,7 @@ func removeDisabledKafka(root *yaml.Node) []string {
 func Adapt(root *yaml.Node, s Schema) []string {
 	yamltree.Resolve(root)
 	keepKafkaTLS(root)
+	keepNoCompression(root)
 	removeEmptyNames(root, s.Rings)
 	warnings := slices.Concat(readHashRing(root), readClientTLS(root), readServerTLS(root), renameKeys(root))
 	warnings = append(warnings, removeZeros(root)...)

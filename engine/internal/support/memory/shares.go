@@ -33,6 +33,9 @@ type Shares struct {
 	// Caches.
 	Cache, Metadata int64 // the contents of blocks, and open blocks
 	ReadAhead       int64
+	// Dictionaries compress pushes. The limit holds for those that are sent, and again for those that are received.
+	// Only many busy tenants fill it, and the accountant then finds the dictionaries in the live heap.
+	Dictionaries int64
 }
 
 // Divide returns the shares of a limit. cache is the size that the operator has set for Cache, or 0.
@@ -51,6 +54,8 @@ func Divide(limit, cache int64, cores int) Shares {
 		Threads: int(min(int64(cores), max(limit/threadBytes, 2))),
 		Cache:   cache, Metadata: max(cache/2, min(eighth, 128<<20)),
 		ReadAhead: max(useful, min(eighth/2, 32<<20), Least),
+
+		Dictionaries: min(limit/32, 256<<20),
 	}
 }
 
