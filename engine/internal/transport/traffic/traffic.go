@@ -97,11 +97,12 @@ func (m *Meter) CountCompression(before, after int) {
 }
 
 // Clouds charge for whole packets, and the headers are much of a small call or of a gossip message. A process does not
-// see packets, so each read and write counts as one. That leaves out up to 4 % of a large message.
+// see packets, so each read counts as one, and each write as one with its acknowledgement. That leaves out up to 4 % of
+// a large message.
 const (
 	headerBytes = 52 // IPv4 and TCP with timestamps
 	// connectionBytes covers the packets that open and close a connection.
-	connectionBytes = 7 * headerBytes
+	connectionBytes = 6 * headerBytes
 )
 
 // Watch returns a connection that reports its bytes to count, which must be safe for concurrent use. conn must have
@@ -117,14 +118,21 @@ type watched struct {
 }
 
 // Read implements net.Conn.
-func (w *watched) Read(p []byte) (int, error) { return w.counted(w.Conn.Read(p)) }
+func (w *watched) Read(p []byte) (int, error) {
+	n, err := w.Conn.Read(p)
+	w.add(n, 1)
+	return n, err
+}
 
 // Write implements net.Conn.
-func (w *watched) Write(p []byte) (int, error) { return w.counted(w.Conn.Write(p)) }
-
-func (w *watched) counted(n int, err error) (int, error) {
-	if n > 0 {
-		w.count(int64(n) + headerBytes)
-	}
+func (w *watched) Write(p []byte) (int, error) {
+	n, err := w.Conn.Write(p)
+	w.add(n, 2)
 	return n, err
+}
+
+func (w *watched) add(bytes, packets int) {
+	if bytes > 0 {
+		w.count(int64(bytes + packets*headerBytes))
+	}
 }
