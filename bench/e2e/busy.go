@@ -33,11 +33,12 @@ type busyConfig struct {
 
 func (b *busyConfig) register(f *flag.FlagSet) {
 	f.StringVar(&b.layouts, "busy", "", "measure only a steady load with a dashboard, on these `LAYOUTS`: "+layoutNames())
-	f.IntVar(&b.rate, "rate", 5000, "with -busy or -restart, spans a second")
+	f.IntVar(&b.rate, "rate", 5000, "with -busy, -restart or -traffic, spans a second")
 	f.Float64Var(&b.qps, "qps", 2, "with -busy, queries a second; 0 for none")
 	f.DurationVar(&b.duration, "duration", 7*time.Minute, "with -busy, how long spans arrive")
 	f.DurationVar(&b.interval, "interval", time.Minute, "with -busy, the time between lines of progress")
-	f.BoolVar(&b.together, "together", false, "with -busy, run the layouts and Tempo at the same time instead of in turn")
+	f.BoolVar(&b.together, "together", false,
+		"with -busy or -traffic, run the installations at the same time instead of in turn")
 }
 
 // measureBusy puts the load on each layout and prints a table. It fails if a result of tempod is incomplete or wrong.

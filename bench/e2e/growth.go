@@ -37,7 +37,7 @@ func (g *growthConfig) register(f *flag.FlagSet) {
 		"measure only what these `CLUSTERS` cost with the same load, such as 6,48,48:partitions,48:tempo2,6:queriers=10")
 	f.StringVar(&g.tempo2, "tempo2", "", "with -growth or -restart, the absolute `PATH` of Tempo 2")
 	f.DurationVar(&g.phase, "phase", 20*time.Second,
-		"with -growth, the length of the warm-up and of each phase; with -restart, of the warm-up")
+		"with -growth or -traffic, the length of the warm-up and of each phase; with -restart, of the warm-up")
 }
 
 const growthHeader = "| cluster | idle: CPU ms/s | kB/s | bucket requests/min " +
@@ -78,26 +78,36 @@ type growthRun struct {
 	spans   int // of the tenant that is queried
 }
 
-func (r *growthRun) measure(ctx context.Context) (row string, err error) {
+// open starts the cluster and its bucket. Call close also after an error.
+func (r *growthRun) open(ctx context.Context) (err error) {
 	r.c.dir, err = os.MkdirTemp(r.c.dir, "growth")
 	if err != nil {
-		return "", err
+		return err
 	}
 	r.store, err = newSlowStore("", nil)
 	if err != nil {
+		return err
+	}
+	r.server.client = &http.Client{Timeout: 2 * time.Minute, Transport: &http.Transport{MaxIdleConnsPerHost: tinySenders}}
+	r.server.tenant = "t0"
+	return r.start(ctx, r.c, &r.server, r.store)
+}
+
+func (r *growthRun) close() {
+	for _, p := range r.server.processes {
+		p.kill()
+	}
+	if r.store != nil {
+		r.store.Close()
+	}
+}
+
+func (r *growthRun) measure(ctx context.Context) (row string, err error) {
+	defer r.close()
+	if err := r.open(ctx); err != nil {
 		return "", err
 	}
-	defer r.store.Close()
 	s := &r.server
-	s.client, s.tenant = &http.Client{Timeout: 2 * time.Minute}, "t0"
-	defer func() {
-		for _, p := range s.processes {
-			p.kill()
-		}
-	}()
-	if err := r.start(ctx, r.c, s, r.store); err != nil {
-		return "", err
-	}
 	if err := waitUntil(ctx, time.Now().Add(r.c.growth.phase)); err != nil {
 		return "", err
 	}

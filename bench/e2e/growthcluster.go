@@ -19,6 +19,8 @@ import (
 type growthCluster struct {
 	name                                      string
 	replicas, distributors, queriers, tenants int
+	generators                                int
+	settings                                  string // further lines of the configuration
 	partitions, tempo2                        bool
 }
 
@@ -27,6 +29,7 @@ func parseGrowthCluster(text string) (growthCluster, error) {
 	g := growthCluster{name: text, distributors: 1, queriers: 1, tenants: 1}
 	numbers := map[string]*int{
 		"replicas": &g.replicas, "distributors": &g.distributors, "queriers": &g.queriers, "tenants": &g.tenants,
+		"generators": &g.generators,
 	}
 	for option := range strings.SplitSeq("replicas="+text, ":") {
 		name, value, _ := strings.Cut(option, "=")
@@ -64,6 +67,7 @@ func (g growthCluster) targets() (out []string) {
 	}
 	inZones(replica, g.replicas)
 	inZones("distributor", g.distributors)
+	inZones("metrics-generator", g.generators)
 	inZones("querier", g.queriers)
 	return append(out, worker, "query-frontend@a")
 }
@@ -76,7 +80,7 @@ func (g growthCluster) start(ctx context.Context, c config, s *server, store *sl
 	if g.partitions {
 		settings = layouts["partitions"].settings
 	}
-	text := fmt.Appendf([]byte(unlimited+settings), bucketSettings, 0, storeBucket, store.Listener.Addr())
+	text := fmt.Appendf([]byte(unlimited+settings+g.settings), bucketSettings, 0, storeBucket, store.Listener.Addr())
 	if err := os.WriteFile(filepath.Join(c.dir, "tempod.yaml"), text, 0o600); err != nil {
 		return err
 	}

@@ -42,6 +42,7 @@ type config struct {
 	hours     int    // over which to spread the spans, to measure long ranges instead
 	vary      string // with hours: what the load has many of
 	restarts  string // the clusters whose restarts to measure instead
+	traffic   string // the clusters whose traffic to measure instead
 	busy      busyConfig
 	growth    growthConfig
 }
@@ -73,6 +74,8 @@ func main() {
 	flag.StringVar(&c.vary, "vary", "", "with -hours: names puts IDs into span names, services makes about 500")
 	flag.StringVar(&c.restarts, "restart", "",
 		"measure only restarts of these `CLUSTERS` under load; they are written as for -growth")
+	flag.StringVar(&c.traffic, "traffic", "",
+		"measure only the bytes of these `CLUSTERS` with and without compression; they are written as for -growth")
 	c.busy.register(flag.CommandLine)
 	c.growth.register(flag.CommandLine)
 	flag.Parse()
@@ -109,6 +112,9 @@ func run(ctx context.Context, c config, out, progress io.Writer) (err error) {
 	}
 	if c.restarts != "" {
 		return measureRestarts(ctx, c, out)
+	}
+	if c.traffic != "" {
+		return measureTraffic(ctx, c, out)
 	}
 	if c.hours > 0 {
 		return measureDay(ctx, c, out, progress)

@@ -21,6 +21,7 @@ import (
 type process struct {
 	target string
 	id     string // of the instance
+	zone   string
 	cmd    *exec.Cmd
 	stdin  io.Closer
 	addr   map[string]string // by the names in the log line of the start

@@ -123,7 +123,7 @@ func (s *server) startTargets(ctx context.Context, c config, targets []string) e
 		if err != nil {
 			return err
 		}
-		p.id, p.again, s.processes = id, start, append(s.processes, p)
+		p.id, p.zone, p.again, s.processes = id, zone, start, append(s.processes, p)
 	}
 	s.addr = maps.Clone(s.processes[0].addr)
 	for _, p := range s.processes {

@@ -17,6 +17,11 @@ const (
 	generatorYards = 0.38
 	mergeYards     = 0.25
 
+	copyBytes  = 77  // on the wire for a compressed copy of a span, with its share of the other calls
+	copyMicros = 6.6 // of CPU time to compress and decompress it
+	// distributorYards includes all that time, of which ingesters have the smaller part.
+	distributorYards = receiveYards + replicas*copyMicros/microsPerYard
+
 	queryMillis  = 28 // first run of a percentile of durations
 	queryCores   = 2  // all of the machine, taken as busy for that time
 	querySpans   = 2e6
@@ -78,7 +83,15 @@ func (s size) ingesterDisk() float64 {
 }
 
 // betweenZones returns the bytes a second that distributors send to the ingesters of the other two zones.
-func (s size) betweenZones() float64 { return (replicas - 1) * s.spansPerSecond * wireBytes }
+func (s size) betweenZones() float64 { return (replicas - 1) * s.spansPerSecond * copyBytes }
+
+// workers returns the number of backend workers. It starts from the rounded cores that readers find in the table.
+func (s size) workers() float64 { return math.Ceil(rounded(replicas*s.cores(mergeYards)) / load) }
+
+// objectsWritten returns the objects a second if each span is uploaded some times before it is merged.
+func (s size) objectsWritten(uploads float64) float64 {
+	return uploads * s.spansPerSecond / ingesterBlock * objectsPerBlock * (1 + 1./mergeInputs)
+}
 
 // old returns the number of blocks that were replaced in the last day. The block list still names them.
 func (s size) old() float64 { return replicas * s.spansPerSecond * secondsPerDay / ingesterBlock }
@@ -94,10 +107,10 @@ type row struct {
 // tables returns the tables of docs/explanations/scaling.md.
 func tables() string {
 	var b strings.Builder
-	write := func(title string, rows []row) {
+	writeWith := func(column func(size) string, title string, rows []row) {
 		fmt.Fprintf(&b, "| %s |", title)
 		for _, s := range sizes {
-			fmt.Fprintf(&b, " %s spans/s, %s TB |", number(s.spansPerSecond), number(s.storedBytes/bytesPerTerabyte))
+			fmt.Fprintf(&b, " %s |", column(s))
 		}
 		b.WriteString("\n|---|" + strings.Repeat("---|", len(sizes)) + "\n")
 		for _, r := range rows {
@@ -109,28 +122,33 @@ func tables() string {
 		}
 		b.WriteString("\n")
 	}
+	rate := func(s size) string { return number(s.spansPerSecond) + " spans/s" }
+	rateAndBucket := func(s size) string { return rate(s) + ", " + number(s.storedBytes/bytesPerTerabyte) + " TB" }
+	write := func(title string, rows []row) { writeWith(rateAndBucket, title, rows) }
 	write("busy cores in all", []row{
-		{"distributors", func(s size) string { return number(s.cores(receiveYards)) }},
+		{"distributors", func(s size) string { return number(s.cores(distributorYards)) }},
 		{"ingesters", func(s size) string { return number(replicas * s.cores(storeYards)) }},
 		{"backend workers", func(s size) string { return number(replicas * s.cores(mergeYards)) }},
 		{"metrics-generators", func(s size) string { return number(s.cores(generatorYards)) }},
 		{"queriers, for each metrics query per second", func(s size) string { return number(s.queryTime()) }},
 	})
 	write("nodes of 8 cores", []row{
-		{"distributors", func(s size) string { return nodes(s.cores(receiveYards), 2) }},
+		{"distributors", func(s size) string { return nodes(s.cores(distributorYards), 2) }},
 		{"ingesters, replication factor 3", func(s size) string { return fmt.Sprint(s.ingesters()) }},
 		{"metrics-generators", func(s size) string { return nodes(s.cores(generatorYards), 1) }},
 		{"queriers, for each metrics query per second", func(s size) string { return nodes(s.queryTime(), 1) }},
 	})
 	write("processes of 2 cores", []row{ // the merges of a worker use one of them
-		{"backend workers", func(s size) string { return fmt.Sprint(math.Ceil(replicas * s.cores(mergeYards) / load)) }},
+		{"backend workers", func(s size) string { return fmt.Sprint(s.workers()) }},
 	})
 	write("disk, GB", []row{
 		{"each ingester, with the number of nodes above", func(s size) string { return number(s.ingesterDisk() / 1e9) }},
 	})
 	write("network, Gbit/s", []row{
 		{"senders to distributors", func(s size) string { return number(s.spansPerSecond * wireBytes * 8 / 1e9) }},
-		{"distributors to ingesters", func(s size) string { return number(replicas * s.spansPerSecond * wireBytes * 8 / 1e9) }},
+		{"distributors to ingesters", func(s size) string {
+			return number(replicas * s.spansPerSecond * copyBytes * 8 / 1e9)
+		}},
 		{"the part of this traffic that crosses zones", func(s size) string { return number(s.betweenZones() * 8 / 1e9) }},
 	})
 	uploads := func(s size) float64 { return replicas * s.spansPerSecond / ingesterBlock }
@@ -138,9 +156,12 @@ func tables() string {
 		{"days of retention", func(s size) string { return number(s.storedBytes / s.spansPerSecond / bytesPerSpan / secondsPerDay) }},
 		{"blocks", func(s size) string { return number(s.blocks()) }},
 		{"blocks uploaded by ingesters, per second", func(s size) string { return number(uploads(s)) }},
-		{"objects written, per second", func(s size) string { return number(uploads(s) * objectsPerBlock * (1 + 1./mergeInputs)) }},
+		{"objects written, per second", func(s size) string { return number(s.objectsWritten(replicas)) }},
 		{"MB written, per second", func(s size) string { return number(s.spansPerSecond * bytesPerSpan * (replicas + merges()) / 1e6) }},
 	})
+	for _, p := range writePaths {
+		writeWith(rate, p.name+", dollars a month", p.costRows())
+	}
 	write("block list", []row{
 		{"requests of a complete listing", func(s size) string { return number(s.blocks() * objectsPerBlock / objectsPerList) }},
 		{"index that each reader loads when it changes, MB", func(s size) string { return number((s.blocks()*indexBytesPerBlock + s.old()*indexBytesPerOld) / 1e6) }},
@@ -156,13 +177,19 @@ func tables() string {
 	return strings.TrimSuffix(b.String(), "\n")
 }
 
-// number rounds to two digits.
+// secondDigit returns the value of the second digit of a positive number.
+func secondDigit(v float64) float64 { return math.Pow(10, math.Floor(math.Log10(v))-1) }
+
+// rounded rounds a positive number to two digits.
+func rounded(v float64) float64 { return math.Round(v/secondDigit(v)) * secondDigit(v) }
+
+// number formats a number with two digits.
 func number(v float64) string {
 	if v == 0 {
 		return "0"
 	}
-	unit := math.Pow(10, math.Floor(math.Log10(v))-1)
-	v = math.Round(v/unit) * unit
+	unit := secondDigit(v)
+	v = rounded(v)
 	if v < 10 {
 		return strings.TrimSuffix(fmt.Sprintf("%.*f", max(0, int(-math.Floor(math.Log10(unit)+0.5))), v), ".0")
 	}
