@@ -50,6 +50,8 @@ type (
 	AnnouncedPorts = config.AnnouncedPorts
 	// ServerConfig configures the listeners for the HTTP API and for other nodes.
 	ServerConfig = config.ServerConfig
+	// CallCompression names the compression of the calls to each component.
+	CallCompression = config.CallCompression
 	// MemoryConfig sets the soft memory limit of the process.
 	MemoryConfig = config.MemoryConfig
 	// DistributorConfig configures receivers and distributors.

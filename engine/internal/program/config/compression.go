@@ -3,7 +3,7 @@ package config
 import "slices"
 
 // CallCompression names the compression of the calls to each component, and of their responses. The values are zstd
-// and none. The names of Tempo's codecs also select zstd, and an empty value means none, as in Tempo.
+// and none. An empty value and the names of Tempo's codecs also select zstd.
 type CallCompression struct {
 	// Ingester is the compression of calls to ingesters and of their responses: zstd or none.
 	Ingester string `yaml:"ingester"`
@@ -20,11 +20,11 @@ func defaultCallCompression() CallCompression {
 }
 
 // IsUncompressed reports whether a value of [CallCompression] turns compression off.
-func IsUncompressed(codec string) bool { return codec == "" || codec == "none" }
+func IsUncompressed(codec string) bool { return codec == "none" }
 
 func (p *problems) callCompression(c CallCompression) {
 	check := func(component, codec string) {
-		p.check(IsUncompressed(codec) || slices.Contains([]string{"zstd", "snappy", "gzip", "s2"}, codec),
+		p.check(IsUncompressed(codec) || slices.Contains([]string{"", "zstd", "snappy", "gzip", "s2"}, codec),
 			"server.grpc_compression.%s is %q; use zstd or none", component, codec)
 	}
 	check("ingester", c.Ingester)
