@@ -6,7 +6,7 @@
 //     owns, it writes the index that readers poll, deletes blocks that were replaced
 //     or are older than the retention, and removes the remains of interrupted uploads.
 //     With a local bucket it also frees the disk; see space.go.
-//   - Merges, one large and a few small ones at a time: it runs the jobs of
+//   - Merges, by default one large and a few small ones at a time: it runs the jobs of
 //     [compactor.Plan] and [compactor.PlanSettling] that it owns, alternating between tenants.
 //   - For each tenant that it owns, it rewrites the blocks that have deleted traces, and
 //     adds late spans to pins.

@@ -98,7 +98,8 @@ func (w *Worker) next() (compactor.Job, bool) {
 			w.setPlanned(t, scanned)
 		}
 		for _, j := range jobs {
-			if w.reserve(&j, now) {
+			// Settling reads the other blocks of its window too, so it runs alone.
+			if w.reserve(&j, now, w.cfg.Merges > 1 && j.Settling == nil) {
 				return j, true
 			}
 		}
@@ -153,17 +154,6 @@ func (w *Worker) outstanding(tenantID string, now time.Time) float64 {
 		n += len(j.Inputs)
 	}
 	return float64(n)
-}
-
-func (w *Worker) reserve(j *compactor.Job, now time.Time) bool {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	h := j.Hash()
-	if b := w.failed[h]; w.running[h] || b != nil && now.Before(b.until) {
-		return false
-	}
-	w.running[h], w.last = true, j.Tenant
-	return true
 }
 
 // errObsolete reports that another worker did the job or owns it now.
@@ -221,7 +211,7 @@ func (w *Worker) finish(ctx context.Context, job compactor.Job, m *block.Meta, e
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	hash := job.Hash()
-	delete(w.running, hash)
+	w.release(&job)
 	w.wakeMerges() // the next job of its window has the same hash
 	log := w.log.With("tenant", job.Tenant, "job", job.String())
 	if m != nil {

@@ -283,8 +283,9 @@ func (w *Worker) dropIndex(ctx context.Context, t *ownedTenant, now time.Time, c
 }
 
 // mergeBytes returns the size of the largest merge that the disks have room for. It holds copies of its inputs and its
-// output, and then its output twice.
+// output, and then its output twice. Concurrent merges divide the room.
 func (w *Worker) mergeBytes() int64 {
 	blocks := w.cfg.BucketDisk.Recent()
-	return min(w.cfg.ScratchDisk.Recent().Spare()/2, blocks.Spare()/2, blocks.MaxBlock())
+	spare := min(w.cfg.ScratchDisk.Recent().Spare(), blocks.Spare())
+	return min(spare/2/int64(w.cfg.Merges), blocks.MaxBlock())
 }

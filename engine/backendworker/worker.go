@@ -40,7 +40,8 @@ type Config struct {
 	// only removed after every reader had time to notice that it is no longer needed.
 	// Defaults as in package catalog.
 	Poll, Stale time.Duration
-	// Merges is the number of concurrent merges, apart from a few small ones. Default 1.
+	// Merges is the number of concurrent merges, apart from a few small ones. They may belong to one window.
+	// Default 1.
 	Merges int
 	// Compaction configures all tenants.
 	Compaction compactor.Config
@@ -96,10 +97,10 @@ type Worker struct {
 
 	mu         sync.Mutex // guards all below; not held during bucket operations
 	blocks     map[string]*catalog.TenantBlocks
-	running    map[uint32]bool        // hashes of jobs in progress
-	failed     map[uint32]*failedJob  // jobs that failed, by hash
-	unreadable map[block.ID]time.Time // blocks that a merge could not read or hold, until they are tried again
-	evicted    map[block.ID]bool      // blocks that are about to be removed to free space
+	running    map[uint32][]runningJob // by hash
+	failed     map[uint32]*failedJob   // jobs that failed, by hash
+	unreadable map[block.ID]time.Time  // blocks that a merge could not read or hold, until they are tried again
+	evicted    map[block.ID]bool       // blocks that are about to be removed to free space
 	evictions  chan struct{}
 	cutShort   map[string]earlyRemoval // by tenant
 	unplanned  []string                // sorted tenants that may have a job; see [Worker.next]
@@ -146,8 +147,8 @@ type failedJob struct {
 // New returns a Worker. reg may be nil.
 func New(cfg Config, b bucket.Bucket, owner Owner, log *slog.Logger, reg prometheus.Registerer) (*Worker, error) {
 	cfg.setDefaults()
-	w := &Worker{cfg: cfg, b: b, owner: owner, log: log, blocks: map[string]*catalog.TenantBlocks{}, running: map[uint32]bool{},
-		failed: map[uint32]*failedJob{}, unreadable: map[block.ID]time.Time{},
+	w := &Worker{cfg: cfg, b: b, owner: owner, log: log, blocks: map[string]*catalog.TenantBlocks{},
+		running: map[uint32][]runningJob{}, failed: map[uint32]*failedJob{}, unreadable: map[block.ID]time.Time{},
 		changed: make(chan struct{}), scanner: catalog.NewScanner(b), owned: map[string]*ownedTenant{},
 		traces: map[string][]traceGroup{}, dirty: map[string]map[block.ID]bool{}}
 	w.id, w.cutShort, w.evictions = uuid.NewString(), map[string]earlyRemoval{}, make(chan struct{}, 1)

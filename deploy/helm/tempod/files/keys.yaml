@@ -10,6 +10,7 @@ keys:
     backend_scheduler_addr: any
     backoff: any
     compaction: {block_retention: duration, compacted_block_retention: duration, compaction_cycle: duration, compaction_settle: duration, compaction_window: duration, convert_tempo_blocks: switch, max_compaction_spans: number, max_input_blocks: number, min_free_disk_percent: number, remove_copies_after: duration}
+    concurrent_merges: number
     finish_on_shutdown_timeout: any
     max_backup_age: duration
     ring:

@@ -64,7 +64,7 @@ func (e *Engine) openWorker() error {
 	dir, _ := filepath.Abs(scratch) // without it, the instance alone names the claim
 	kept.workers = retention.NewWorkers(e.bucket, e.cfg.Instance.ID, dir)
 	w, err := backendworker.New(backendworker.Config{
-		Dir: scratch, Every: c.Every, Poll: e.cfg.Storage.Trace.Poll,
+		Dir: scratch, Every: c.Every, Poll: e.cfg.Storage.Trace.Poll, Merges: e.cfg.Worker.Merges,
 		Compaction: compactionRules(&e.cfg),
 		Tenant:     kept.compaction,
 		Reads:      e.blockReads, Announced: e.blockReads != nil,

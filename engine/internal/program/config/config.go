@@ -277,6 +277,9 @@ type WorkerConfig struct {
 		// minutes. The key compaction_settle has no effect on this time.
 		RemoveCopiesAfter time.Duration `yaml:"remove_copies_after"`
 	} `yaml:"compaction"`
+	// Merges is the number of large merges that run at once, also for one hour of one tenant. Each takes a core,
+	// about a tenth of the memory limit, and temporary disk space of its own. At most 4; 0 means 1.
+	Merges int `yaml:"concurrent_merges"`
 	// MaxBackupAge is the age of the last complete backup above which tempod warns, once a backup has run. 0: never.
 	MaxBackupAge time.Duration `yaml:"max_backup_age"`
 	// MigrationFinished declares that Tempo will not use the bucket again. The originals of converted blocks, and blocks that
@@ -286,6 +289,9 @@ type WorkerConfig struct {
 	retentionInFile, settleInFile bool
 	tenantRetentionInFile         bool // in overrides.defaults
 }
+
+// maxMerges keeps concurrent merges, of which each takes about a tenth of the memory limit, within half of that limit.
+const maxMerges = 4
 
 const defaultSettle = time.Minute
 

@@ -36,6 +36,8 @@ func (c *Config) Validate() error {
 			host)
 	}
 	p.check(c.Worker.MaxBackupAge >= 0, "backend_worker.max_backup_age is negative; 0s turns the warning off")
+	p.check(c.Worker.Merges >= 0 && c.Worker.Merges <= maxMerges,
+		"backend_worker.concurrent_merges is %d; use 1 to %d", c.Worker.Merges, maxMerges)
 	p.check(c.Worker.Compaction.RemoveCopiesAfter >= 0, "backend_worker.compaction.remove_copies_after is negative")
 	p.check(c.Tenants.Max >= 0, "tenants.max_tenants is %d; use a number of tenants, or 0 for no limit", c.Tenants.Max)
 	p.callCompression(c.Server.GRPCCompression)
