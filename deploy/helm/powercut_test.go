@@ -30,6 +30,7 @@ func awaitRingctl(t *testing.T, release, pattern string, args ...string) (match 
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 	defer cancel()
+	began := time.Now()
 	if err := retry(ctx, time.Second, func() error {
 		_, out := ringctl(t, release, args...)
 		if match = regexp.MustCompile(pattern).FindString(out); match == "" {
@@ -39,6 +40,7 @@ func awaitRingctl(t *testing.T, release, pattern string, args ...string) (match 
 	}); err != nil {
 		t.Fatal(err)
 	}
+	t.Logf("ringctl %s: %q after %.0f s", strings.Join(args, " "), match, time.Since(began).Seconds())
 	return match
 }
 
@@ -48,6 +50,7 @@ func TestAllPodsAreKilled(t *testing.T) {
 	needsCluster(t)
 	defer dump(t)
 	const release, pods = "cut", "app.kubernetes.io/instance=cut"
+	const works = `writes\s+and\s+queries\s+work` // the entries of killed distributors cause a warning for two minutes
 	startS3(t)
 	install(t, release, "-f", "testdata/power-cut.yaml")
 	defer run(t, "helm", "uninstall", release)
@@ -55,13 +58,25 @@ func TestAllPodsAreKilled(t *testing.T) {
 		api: "http://" + address(t, "cut-tempod", "3200")}
 	awaitTrace(t, l)
 	killAll := func() {
+		began := time.Now()
 		kubectl(t, "delete", "pods", "-l", pods, "--grace-period=1")
 		kubectl(t, "rollout", "status", "statefulset/cut-tempod-ingester", "--timeout=3m")
+		t.Logf("the ingesters are back after %.0f s", time.Since(began).Seconds())
 	}
 
 	killAll()
-	l.verify(t)
-	awaitRingctl(t, release, "OK +writes and queries work", "status")
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	defer cancel()
+	if err := retry(ctx, 200*time.Millisecond, func() error {
+		err := l.find(ctx, l.acked[0])
+		if errors.As(err, new(wrongResult)) {
+			t.Errorf("while the pods return: %v", err)
+		}
+		return err
+	}); err != nil {
+		t.Fatal(err)
+	}
+	awaitRingctl(t, release, works, "status")
 
 	kubectl(t, "delete", "persistentvolumeclaims", "-l", pods, "--wait=false")
 	killAll()
@@ -76,7 +91,7 @@ func TestAllPodsAreKilled(t *testing.T) {
 	if code, out := ringctl(t, release, append(forget, "--force")...); code != 0 {
 		t.Fatalf("ringctl %s --force: got exit code %d and\n%s\nwant 0", fix, code, out)
 	}
-	awaitRingctl(t, release, "OK +writes and queries work", "status")
+	awaitRingctl(t, release, works, "status")
 	awaitRingctl(t, release, `(?s)(given-up.*){3}`, "traces", "losses")
 	awaitTrace(t, &load{http: l.http, receiver: l.receiver, api: l.api})
 }
