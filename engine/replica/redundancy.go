@@ -1,10 +1,14 @@
 package replica
 
 import (
+	"context"
 	"math"
 	"slices"
+	"sync"
+	"sync/atomic"
 	"time"
 
+	"github.com/ringctl/ringctl/engine/peer/peerpb"
 	"github.com/ringctl/ringctl/engine/ring"
 )
 
@@ -54,6 +58,29 @@ func percentOf(tokens []ring.TokenRange) int {
 		keys += float64(r.Last-r.First) + 1
 	}
 	return int(math.Ceil(100 * keys / (1 << 32)))
+}
+
+// completeWithin is the age up to which a comparison shows that a replica does not lag. It exceeds quietPeriod.
+const completeWithin = 5 * time.Second
+
+// OthersAreComplete asks all other replicas, and reports whether each has lately had its share of all spans.
+//
+// Not for use outside this module.
+func (r *Reconciler) OthersAreComplete(ctx context.Context) bool {
+	others := decide(r, func(c *core, _ time.Time) int { return len(slices.Collect(c.others)) })
+	var complete atomic.Int64
+	var wg sync.WaitGroup
+	for _, to := range r.reachable() {
+		wg.Go(func() {
+			req := &peerpb.DigestRequest{Role: r.cfg.Role, Replica: r.cfg.ID, WantsCompleteAge: true}
+			d, err := call(ctx, to, digestTimeout, r.peers.Digest, req)
+			if age := time.Duration(d.GetCompleteAge()); err == nil && age > 0 && age < completeWithin {
+				complete.Add(1)
+			}
+		})
+	}
+	wg.Wait()
+	return complete.Load() == int64(others)
 }
 
 // NoteAbsent tells this replica of an instance that has left with spans, perhaps before this process has started. Its

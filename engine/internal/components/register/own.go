@@ -1,6 +1,7 @@
 package register
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/hex"
@@ -25,6 +26,7 @@ type Replica interface {
 	NoteAbsent(id, zone string)
 	CopyAbsentShares()
 	CaughtUp() error
+	OthersAreComplete(ctx context.Context) bool
 }
 
 // OwnConfig configures an [Own].
@@ -53,11 +55,11 @@ type Own struct {
 	noted   map[string]bool // the absent disks of which the replica knows
 	// awaitedUntil ends the wait of pushes for the last record that a push has caused.
 	awaitedUntil time.Time
-	// wholeAt is when the replica last had the spans of all others, and whole its redundancy then.
-	wholeAt    time.Time
-	whole      replica.Redundancy
-	caughtUpAt time.Time
-	isReady    bool
+	stored       extent // of the pushes that need not wait, because an earlier record in the bucket covers them
+	reunions     int    // of the register, at the last change
+	lastCopies   int    // see [Own.Stopping]
+	caughtUpAt   time.Time
+	isReady      bool
 }
 
 // extent is a range of timestamps. The zero value is empty.
@@ -73,10 +75,12 @@ func (e extent) union(o extent) extent {
 	return e
 }
 
+func (e extent) covers(o extent) bool { return !o.from.Before(e.from) && !o.to.After(e.to) }
+
 // Keep starts the record of a replica's disk, and makes its pushes wait for the record. Call [Own.Run] before the
 // replica runs, and end it after the replica has ended.
 func (r *Register) Keep(cfg OwnConfig) *Own {
-	o := &Own{r: r, cfg: cfg, record: cfg.Holder, noted: map[string]bool{}}
+	o := &Own{r: r, cfg: cfg, record: cfg.Holder}
 	var err error
 	o.record.Disk, o.isNew, err = diskID(cfg.File)
 	if err != nil {
@@ -117,7 +121,7 @@ func (o *Own) cover(from, to time.Time) {
 	r.mu.Lock()
 	o.arrived = o.arrived.union(pushed)
 	h := &o.record
-	isCovered := h.State == ringapi.HolderHolds && !h.InKafka && !from.Before(h.From) && !to.After(h.To)
+	isCovered := h.State == ringapi.HolderHolds && !h.InKafka && extent{h.From, h.To}.covers(pushed)
 	r.mu.Unlock()
 	var spread replica.Redundancy
 	if !isCovered {
@@ -133,8 +137,8 @@ func (o *Own) cover(from, to time.Time) {
 		o.awaitedUntil = time.Now().Add(recordWait)
 	}
 	rec := r.records[h.Disk]
-	if deadline := o.awaitedUntil; time.Now().Before(deadline) && !rec.isStored() {
-		r.await(deadline, rec.isStored)
+	if !o.stored.covers(extent{from, to}) && time.Now().Before(o.awaitedUntil) {
+		r.await(o.awaitedUntil, rec.isStored)
 	}
 }
 
@@ -157,14 +161,18 @@ func (o *Own) holding(spans extent, inKafka bool, spread replica.Redundancy) rin
 // change publishes a record, unless it is the current one. The caller holds the mutex.
 func (o *Own) change(h ringapi.Holder) {
 	r := o.r
-	var known ringapi.Holder
-	if rec := r.records[h.Disk]; rec != nil {
-		known = rec.Holder
-	}
-	if h == o.record && known == h { // known differs if others have closed the record while they could not reach this disk
+	known := cmp.Or(r.records[h.Disk], new(record))
+	// Others may close the record while they cannot reach this disk. A new version overrules that. This process may not
+	// have read their change yet, so it also takes a new version whenever it hears a silent replica again.
+	if h == o.record && known.Holder == h && o.reunions == r.reunions {
 		return
 	}
-	h.Version = max(time.Now().UnixMilli(), known.Version+1)
+	if last := (extent{o.record.From, o.record.To}); known.isStored() && known.Holder == o.record && !o.record.InKafka {
+		o.stored = last
+	} else if !last.covers(o.stored) {
+		o.stored = extent{}
+	}
+	h.Version, o.reunions = max(time.Now().UnixMilli(), known.Version+1), r.reunions
 	o.record = h
 	r.learn(&h).own = true
 	o.publish()
@@ -207,9 +215,6 @@ func (o *Own) update() replica.Redundancy {
 	} else {
 		o.change(o.holding(spans, inKafka && o.arrived.to.IsZero(), spread))
 	}
-	if time.Since(spread.CompleteUntil) < wholeWithin {
-		o.wholeAt, o.whole = time.Now(), spread
-	}
 	return spread
 }
 
@@ -242,6 +247,7 @@ func (o *Own) prove(completeUntil time.Time) {
 	r, v := o.r, o.r.cfg.View()
 	var unnoted []ringapi.Absence
 	var goneAt time.Time
+	noted := map[string]bool{}
 	r.mu.Lock()
 	away := r.look(v)
 	absent, mayReturn := toCopy(away, &o.cfg.Holder), false
@@ -250,11 +256,13 @@ func (o *Own) prove(completeUntil time.Time) {
 		if rec.awaySince.After(goneAt) {
 			goneAt = rec.awaySince
 		}
-		mayReturn = mayReturn || (rec.State == ringapi.HolderHolds && absent[i].Name == rec.Instance)
+		mayReturn = mayReturn || (rec.State != ringapi.HolderForgotten && absent[i].Name == rec.Instance)
+		noted[rec.Disk] = true
 		if !o.noted[rec.Disk] {
-			o.noted[rec.Disk], unnoted = true, append(unnoted, absent[i])
+			unnoted = append(unnoted, absent[i])
 		}
 	}
+	o.noted = noted
 	isReplaced := len(absent) > 0 && (o.isNew && !o.isReady || r.newDiskAt.After(goneAt))
 	isDue := len(absent) > 0 && (isReplaced || !mayReturn || time.Since(goneAt) > proofDelay)
 	if proof := proofOf(absent); isDue && r.readAfter == r.changes && completeUntil.After(goneAt) && proof != o.proof {
@@ -301,11 +309,26 @@ func (o *Own) Ready() error {
 }
 
 const (
-	// wholeWithin is the age up to which a comparison with all other replicas shows that none of them lags.
-	wholeWithin = 5 * time.Second
-	// endTimeout bounds the delay of a shutdown while the bucket is down.
+	// askTimeout and endTimeout bound the delay of a shutdown while a replica or the bucket is down.
+	askTimeout = 500 * time.Millisecond
 	endTimeout = 2 * time.Second
 )
+
+// Stopping asks the other replicas whether they have all their spans, before this one leaves the ring. If so, its last
+// record counts all owners of a span as copies, and a second replica may leave without an operator.
+func (o *Own) Stopping(ctx context.Context) {
+	if spans, _ := o.held(o.r.cfg.Visible); spans.to.IsZero() {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	defer cancel()
+	if o.cfg.Replica.OthersAreComplete(ctx) {
+		owners := o.cfg.Replica.Redundancy().Owners
+		o.r.mu.Lock()
+		defer o.r.mu.Unlock()
+		o.lastCopies = owners
+	}
+}
 
 // end writes the record of a replica that has stopped.
 func (o *Own) end(ctx context.Context) {
@@ -317,8 +340,8 @@ func (o *Own) end(ctx context.Context) {
 		if unuploaded.to.IsZero() {
 			h.State, h.UploadedAt = ringapi.HolderUploaded, time.Now().UTC()
 		}
-		if time.Since(o.wholeAt) < wholeWithin && !h.InKafka { // so its spans have reached all their owners
-			h.Copies = max(h.Copies, o.whole.Owners)
+		if !h.InKafka {
+			h.Copies = max(h.Copies, o.lastCopies)
 		}
 		o.change(h)
 	}

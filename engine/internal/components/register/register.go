@@ -61,6 +61,7 @@ type Register struct {
 	// disks that serve. changes counts them, and readAfter is that count when the last successful read began.
 	changes, readAfter int
 	changedAt, readAt  time.Time
+	reunions           int           // counts the disks that serve again after their heartbeat had timed out
 	newDiskAt          time.Time     // when a disk without a record last joined a ring
 	failure            error         // of the last requests to the bucket
 	synced             chan struct{} // closed and replaced when they have ended
@@ -73,6 +74,7 @@ type record struct {
 	objects   []object  // that the bucket has, as far as this process knows
 	serves    bool      // at the last look at the rings
 	awaySince time.Time // zero while it serves
+	wasSilent bool      // its heartbeat has timed out since it last served
 	failedAt  time.Time // see noteFailure
 }
 
@@ -130,11 +132,11 @@ const returnWait = 30 * time.Second
 func (r *Register) Gaps(v View, from, to time.Time) (gaps []gap.Gap, mayClose bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	away := r.look(v)
+	away := r.missedHere(v)
 	if r.readAfter < r.changes && r.failure == nil && time.Since(r.changedAt) < readWait {
 		changes := r.changes
 		r.await(r.changedAt.Add(readWait), func() bool { return r.readAfter >= changes })
-		away = r.look(v)
+		away = r.missedHere(v)
 	}
 	mayClose = time.Since(r.changedAt) < returnWait
 	if r.readAfter == 0 {
@@ -191,7 +193,7 @@ func (r *Register) Absent() []ringapi.Absence {
 	v := r.cfg.View()
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return judge(r.look(v))
+	return judge(r.missedHere(v))
 }
 
 // KnowsOthers reports whether another process has left a record. The records then replace the guesses that a cluster of

@@ -207,6 +207,29 @@ func TestARecordIsClosedWhenAllMembersHaveCopied(t *testing.T) {
 	c.expectGap(c.start("second"), "")
 }
 
+func TestAnUploadedDiskIsCopiedLikeAnyOther(t *testing.T) {
+	c := newCluster(t)
+	r := c.start("querier")
+	a := c.join("a", "a")
+	c.join("b", "b")
+	delete(c.entries, "a")
+	a.State, a.Copies, a.UploadedAt = ringapi.HolderUploaded, 3, time.Now()
+	if err := write(t.Context(), c.bucket, &a); err != nil {
+		t.Fatal(err)
+	}
+	c.step(r)
+	successor := c.start("successor")
+	want := proofOf(r.Absent())
+	if got := proofOf(toCopy(successor.look(c.view()), &a)); got != want || got == 0 {
+		t.Fatalf("a process that started after the upload: got the proof %d, want %d", got, want)
+	}
+	c.entries["b"].Versions[ring.MarkCopied] = want
+	c.step(r)
+	if got := r.Absent(); len(got) > 0 {
+		t.Errorf("got %+v, want no absent disk", got)
+	}
+}
+
 func TestADamagedRecordCounts(t *testing.T) {
 	c := newCluster(t)
 	a := c.join("a", "a")

@@ -84,6 +84,9 @@ func (r *Register) look(v View) (away []ringapi.Absence) {
 		if entry == nil && members != nil {
 			if same, ok := members.InstanceByID(rec.Instance); ok && holders.DiskOf(same) == "" {
 				entry = same // an earlier release runs there, and may well have the disk
+				if same.Drained() && mayHold(&rec.Holder) {
+					r.close(rec.Holder, ringapi.HolderEmpty)
+				}
 			} else if ok {
 				a.Name += "@" + rec.Disk
 			}
@@ -91,6 +94,7 @@ func (r *Register) look(v View) (away []ringapi.Absence) {
 		a.InRing = entry != nil
 		serves := a.InRing && isHealthy(members, entry, now) &&
 			(rec.Ring != holders.LiveStores || !mayHold(&rec.Holder) || v.owns(rec.Partition, entry.ID))
+		rec.wasSilent = rec.wasSilent || (a.InRing && !isHealthy(members, entry, now))
 		r.noteServing(rec, serves, now)
 		if serves && v.Failed != nil && v.Failed(rec.Ring, entry.ID) {
 			serves = false
@@ -139,6 +143,9 @@ func (r *Register) noteServing(rec *record, serves bool, now time.Time) {
 		r.changes, r.changedAt = r.changes+1, now
 		r.nudge()
 	}
+	if serves && rec.wasSilent {
+		r.reunions, rec.wasSilent = r.reunions+1, false
+	}
 	rec.serves = serves
 	if serves {
 		rec.awaySince = time.Time{}
@@ -161,10 +168,14 @@ func (r *Register) counts(h *ringapi.Holder, v View, now time.Time) bool {
 	if h.InKafka && v.hasOwner(h.Partition, now) { // that owner reads the same records
 		return false
 	}
-	if h.State == ringapi.HolderUploaded { // a process lists all blocks when it starts
-		return h.UploadedAt.After(r.started) && now.Sub(h.UploadedAt) < r.cfg.Visible
-	}
-	return mayHold(h)
+	return mayHold(h) || (h.State == ringapi.HolderUploaded && now.Sub(h.UploadedAt) < r.cfg.Visible)
+}
+
+// missedHere is look without the disks whose last blocks this process has found at its start.
+func (r *Register) missedHere(v View) []ringapi.Absence {
+	return slices.DeleteFunc(r.look(v), func(a ringapi.Absence) bool {
+		return a.State == ringapi.HolderUploaded && a.UploadedAt.Before(r.started)
+	})
 }
 
 // judge sets Needed in a list of all disks that are away.
@@ -192,7 +203,7 @@ func toCopy(away []ringapi.Absence, of *ringapi.Holder) (absent []ringapi.Absenc
 	mayReturn := func(h ringapi.Holder) bool { return h.State != ringapi.HolderForgotten }
 	for i := range away {
 		a := &away[i]
-		if a.Ring == of.Ring && a.Partition == of.Partition && !a.InRing && !a.InKafka && mayHold(&a.Holder) &&
+		if a.Ring == of.Ring && a.Partition == of.Partition && !a.InRing && !a.InKafka &&
 			!slices.ContainsFunc(holders.Quorum(&a.Holder, records), mayReturn) {
 			absent = append(absent, *a)
 		}

@@ -76,6 +76,7 @@ type Engine struct {
 	catalog     *catalog.Catalog
 	marks       *tracemarks.Store
 	register    *register.Register    // nil outside a cluster
+	records     []*register.Own       // of its replicas
 	stray       atomic.Pointer[error] // see checkLivingCluster
 	peers       *peer.Client
 	querier     *querier.Querier
@@ -383,6 +384,9 @@ func (e *Engine) Run(ctx context.Context) error {
 		case <-running.Done():
 		}
 		e.handOver(running)
+		for _, own := range e.records {
+			own.Stopping(running)
+		}
 		cancel()
 	})
 	defer drained()

@@ -69,6 +69,7 @@ func (e *Engine) keepRecord(name string, instance *membership.Instance, c regist
 	}
 	c.File, c.Publish = filepath.Join(e.cfg.Storage.Trace.WAL.Path, name, "disk-id"), instance.SetMarks
 	own := e.register.Keep(c)
+	e.records = append(e.records, own)
 	e.ready.add("replaced disks of ring "+name, own.Ready)
 	e.services = append(e.services, service{"record of the " + name, own.Run})
 }
