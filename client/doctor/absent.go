@@ -9,7 +9,7 @@ import (
 )
 
 func replicasAbsent(p *diagnosis, r Rule) {
-	needed := slices.DeleteFunc(p.shown.Absent(""), func(a ringapi.Absence) bool { return !a.Needed })
+	needed := p.shown.NeededDisks()
 	if len(needed) == 0 {
 		return
 	}

@@ -201,7 +201,7 @@ var cases = map[string]struct {
 		c.report("tempod", func(*model.Process) {})
 		disk := ringapi.Holder{Disk: "00000000000a", Ring: "ingester", Instance: "gone-0", State: ringapi.HolderHolds}
 		c.options.Probes.Processes[0].Report = &ringapi.Node{
-			Absent: []ringapi.Absence{{Holder: disk, Name: "gone-0", Needed: true}},
+			Absent: []ringapi.Absence{{Holder: disk, Name: "gone-0", InRing: true, Needed: true}},
 		}
 	}},
 	"backup-old":           {"ingester-0", reportsRisk(ringapi.RiskBackup)},

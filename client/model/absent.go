@@ -68,9 +68,21 @@ func (s *Snapshot) AbsentLines(ringName string) (lines []string) {
 	return lines
 }
 
-// absenceProblems returns a reason if queries need disks that are in no ring.
+// NeededDisks returns the disks without which queries about some time fail, where no ring shows that. An instance that
+// is still in its ring is among them if it may share spans with an absent disk, or if its partition looks finished.
+func (s *Snapshot) NeededDisks() []ringapi.Absence {
+	return slices.DeleteFunc(s.Probes().AwayDisks(), func(a ringapi.Absence) bool {
+		showsIt := slices.ContainsFunc(s.PartitionRings, func(r PartitionRing) bool {
+			p, ok := r.Partition(a.Partition)
+			return ok && a.Ring == holders.LiveStores && p.Verdict == Critical
+		})
+		return !a.Needed || (a.InRing && showsIt) || (!a.InRing && s.hasEntryOf(&a))
+	})
+}
+
+// absenceProblems returns a reason for [Snapshot.NeededDisks].
 func (s *Snapshot) absenceProblems() []Reason {
-	needed := slices.DeleteFunc(s.Absent(""), func(a ringapi.Absence) bool { return !a.Needed })
+	needed := s.NeededDisks()
 	if len(needed) == 0 {
 		return nil
 	}

@@ -79,7 +79,7 @@ func (w *world) giveUp(step) {
 	}) {
 		return
 	}
-	needed := slices.DeleteFunc(s.Absent(""), func(a ringapi.Absence) bool { return !a.Needed })
+	needed := s.NeededDisks()
 	if len(needed) > 0 {
 		w.note("  the doctor names %s", holders.Describe(needed))
 		w.forgetNames(holders.Names(needed))
