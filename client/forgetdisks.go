@@ -125,6 +125,9 @@ func (p *Plan) checkSpans(disks, away []ringapi.Absence) {
 		case !slices.ContainsFunc(gone, isThis):
 		case a.InKafka:
 			check.Text = "Kafka has all its spans"
+		case a.Ring == holders.Kafka:
+			check.Level, check.Text = Refuse, "Kafka has deleted spans "+holders.Extent(a.Holder)+"; use --force to accept that"
+			p.disks.AcceptLoss = true
 		case slices.ContainsFunc(lost, isThis):
 			check.Level, check.Text = Refuse, fmt.Sprintf("it may have the last copy of spans %s; these would be lost. "+
 				"Start it with its disk, or use --force to give them up", holders.Extent(holders.Quorum(&a.Holder, gone)...))

@@ -144,12 +144,20 @@ func (r *Register) Gaps(v View, from, to time.Time) (gaps []gap.Gap, mayClose bo
 		return []gap.Gap{gap.FromError(gap.Unlisted, "the records of absent replicas", why)}, mayClose
 	}
 	away = slices.DeleteFunc(away, func(a ringapi.Absence) bool { return !holders.Overlaps(&a.Holder, from, to) })
-	needed := slices.DeleteFunc(judge(away), func(a ringapi.Absence) bool { return !a.Needed })
-	if len(needed) == 0 {
-		return nil, false
+	var needed []ringapi.Absence
+	for _, a := range judge(away) {
+		if a.Needed && a.Ring == holders.Kafka {
+			gaps = append(gaps, gap.New(gap.Unreadable, "lost spans %s, which Kafka has deleted before they were in a "+
+				"block; accept that with: ringctl forget %s", holders.Extent(a.Holder), shell.Quote(a.Name)))
+		} else if a.Needed {
+			needed = append(needed, a)
+		}
 	}
-	return []gap.Gap{gap.New(gap.Unreachable, "recent spans of absent replicas: %s; %s",
-		holders.Describe(needed), wayOut(needed))}, mayClose
+	if len(needed) == 0 {
+		return gaps, false
+	}
+	return append(gaps, gap.New(gap.Unreachable, "recent spans of absent replicas: %s; %s",
+		holders.Describe(needed), wayOut(needed))), mayClose
 }
 
 // wayOut returns the advice for a query that needs absent disks.

@@ -263,7 +263,7 @@ func TestRecordsThatKafkaHasDeleted(t *testing.T) {
 		}
 	}
 	r := c.start("querier")
-	c.expectGap(r, "--everywhere kafka-partition-3")
+	c.expectGap(r, "ringctl forget kafka-partition-3")
 	if got := holders.Names(r.Absent()); !slices.Equal(got, []string{"kafka-partition-3"}) || len(r.Absent()) != 1 {
 		t.Errorf("got %v, want one record", r.Absent())
 	}
