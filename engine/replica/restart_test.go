@@ -321,12 +321,14 @@ func TestTheWorkOfARestartDoesNotGrowWithTheRecentData(t *testing.T) {
 			})
 			return compared, copied
 		}
-		const few, many, missed = 50, 2000, seconds * 10 * spansPerTrace
+		// Spans are sent during the absence and for as long after it. The replica and its stand-in may each copy them,
+		// depending on the order of their exchanges. Copying the replica's share would be several times as many.
+		const few, many, sent = 50, 2000, 2 * seconds * 10 * spansPerTrace
 		small, _ := measure(few)
 		compared, copied := measure(many)
-		if copied == 0 || copied > 2*missed || compared > 2*small {
+		if copied == 0 || copied > 2*sent || compared > 2*small {
 			t.Errorf("%s: got %d spans copied and %d compared, want up to twice the %d that were sent meanwhile, and "+
-				"twice the %d that are compared with little data", name, copied, compared, missed, small)
+				"twice the %d that are compared with little data", name, copied, compared, sent, small)
 		}
 	}
 }
