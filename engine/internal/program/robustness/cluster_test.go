@@ -196,13 +196,6 @@ func (n *node) isReady() bool {
 // isMember reports whether the operator counts on the node.
 func (n *node) isMember() bool { return n.condition != unused && n.condition != retired }
 
-// reaches reports whether a node can call the process of another.
-func (w *world) reaches(from, to *node) bool {
-	w.network.mu.Lock()
-	defer w.network.mu.Unlock()
-	return to.condition == running && w.network.connects(from.ip, to.ip)
-}
-
 // setCondition changes the condition of a node.
 func (w *world) setCondition(n *node, condition string) {
 	n.condition = condition
