@@ -124,11 +124,10 @@ func (w *watched) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// Write implements net.Conn.
+// Write implements net.Conn. It counts first, because the response can end the call before the write has returned.
 func (w *watched) Write(p []byte) (int, error) {
-	n, err := w.Conn.Write(p)
-	w.add(n, 2)
-	return n, err
+	w.add(len(p), 2)
+	return w.Conn.Write(p)
 }
 
 func (w *watched) add(bytes, packets int) {
