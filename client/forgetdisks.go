@@ -15,7 +15,7 @@ import (
 )
 
 // tempod keeps a record of each disk that may have spans outside the bucket. Removing a ring entry does not end that
-// record, so a plan of forget also gives up the disks, and first says what that loses.
+// record, so a plan of forget also gives up the disks, and first names the spans that would be lost.
 
 // absentDisks returns the disks in no ring that a request names, and the IDs that remain for the rings.
 func (r *planViews) absentDisks(req ForgetRequest) (absent []ringapi.Absence, rest []string) {
@@ -142,7 +142,7 @@ func (p *Plan) checkSpans(disks, away []ringapi.Absence) {
 	}
 }
 
-// instancesOf names the instances of some disks, without those of others.
+// instancesOf names the instance of each disk that is not in without.
 func instancesOf(disks, without []ringapi.Holder) string {
 	var names []string
 	for _, h := range disks {

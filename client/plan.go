@@ -98,7 +98,7 @@ type Plan struct {
 	targets []source.Target
 	// disposable is true for removals from a ring with [model.Ring.HasDisposableEntries].
 	disposable bool
-	// disks are those of tempod that a removal gives up, and recorders the gossip addresses of the processes to tell.
+	// A removal gives up these disks of tempod, and tells the processes at the gossip addresses in recorders.
 	disks     ringapi.ForgetDisks
 	recorders []string
 	// drain is the request of a drain plan.

@@ -44,8 +44,8 @@ func awaitRingctl(t *testing.T, release, pattern string, args ...string) (match 
 	return match
 }
 
-// TestAllPodsAreKilled deletes every pod at once, first with volumes and then together with the volumes, which is what
-// happens to pods on emptyDir. It then follows the advice of ringctl.
+// TestAllPodsAreKilled deletes every pod at once, first with volumes and then together with the volumes, like pods on
+// emptyDir. It then follows the advice of ringctl.
 func TestAllPodsAreKilled(t *testing.T) {
 	needsCluster(t)
 	defer dump(t)

@@ -89,7 +89,8 @@ func (i *Instance) Leave(ctx context.Context) error { return i.send(ctx, leave{}
 // SetUnregister overrides the configured UnregisterOnShutdown.
 func (i *Instance) SetUnregister(on bool) { i.unregister.Store(on) }
 
-// SetMarks publishes further keys in [ring.Instance].Versions, in place of those of the last call. It returns at once.
+// SetMarks publishes further keys in [ring.Instance].Versions, and removes the keys of the last call.
+// It does not block.
 //
 // Not for use outside this module.
 func (i *Instance) SetMarks(marks map[uint64]uint64) {

@@ -17,7 +17,7 @@ type savedPartition struct {
 	Partition int32 `json:"partition"`
 	Inactive  bool  `json:"inactive"`
 	Locked    bool  `json:"locked"`
-	// At is when the owner saw this state first, in Unix seconds.
+	// At is the time at which the owner first saw this state, in Unix seconds.
 	At int64 `json:"at"`
 }
 

@@ -31,7 +31,7 @@ import (
 const (
 	twinSuffix = "Compressed"
 
-	// envelopeKey is the trailer that says what a node has done with an envelope.
+	// envelopeKey names the trailer in which a node reports whether it could read an envelope.
 	envelopeKey = "tempod-envelope"
 	// envelopeWelcome is in the response to a plain call that has a twin.
 	envelopeWelcome  = "welcome"

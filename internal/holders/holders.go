@@ -71,7 +71,7 @@ func placeOf(h, other *ringapi.Holder) string {
 	return "disk " + h.Disk
 }
 
-// Lost returns those of some disks that may have the only copies of spans, if none of the disks returns.
+// Lost returns the disks in gone that may have the only copies of spans, if no disk in gone returns.
 func Lost(gone []ringapi.Holder) (lost []ringapi.Holder) {
 	for i := range gone {
 		if h := &gone[i]; !h.InKafka && h.State != ringapi.HolderUploaded && Quorum(h, gone) != nil {

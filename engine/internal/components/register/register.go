@@ -2,7 +2,7 @@
 // has restarted.
 //
 // Each replica keeps the record of its own disk ([Own]), and publishes it in the bucket and in its ring entry. Each
-// process collects the records ([Register]), and saves those of others on its disk. A record whose disk is in no ring
+// process collects the records ([Register]), and saves them in a file. A disk with a record that is in no ring
 // is absent. Queries then fail if the absent disks may have all copies of a span.
 //
 // Invariant: a record stops counting only through evidence. Its replica has uploaded the spans, all other replicas

@@ -106,7 +106,7 @@ func (r *Register) sync(ctx context.Context, reads bool) error {
 	return err
 }
 
-// announce wakes those who wait for the bucket.
+// announce wakes the pushes and queries that wait for the bucket.
 func (r *Register) announce(err error, final bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -195,8 +195,8 @@ func (rec *record) isStored() bool {
 	return latest.compare(objectOf(&rec.Holder)) >= 0 || (latest.isClosed() && rec.State == ringapi.HolderEmpty)
 }
 
-// writeDue writes the records of this process, or else those of absent disks, that the bucket lacks. The latter matter
-// if a replica has died while the bucket was down.
+// writeDue writes the records that the bucket lacks, either of this process or of absent disks. The bucket lacks the
+// record of an absent disk if its replica has died while the bucket was down.
 func (r *Register) writeDue(ctx context.Context, own bool) error {
 	var requests errgroup.Group
 	requests.SetLimit(parallelRequests)

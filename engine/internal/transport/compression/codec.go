@@ -32,7 +32,7 @@ const (
 	maxRatio = 32
 	anySize  = 1 << 20
 
-	// window is how far back a match may be. It covers a dictionary and a usual push.
+	// window limits the distance of a match. It covers a dictionary and a usual push.
 	window = 512 << 10
 	// frameDictionaryID is the ID of every dictionary within a frame. The envelope has the real name.
 	frameDictionaryID = 1
