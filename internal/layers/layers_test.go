@@ -31,6 +31,9 @@ const (
 		" engine/internal/storage/bucketio engine/internal/storage/lifecycle"
 )
 
+// reuse keeps the scratch memory of one query.
+const reuse = " engine/internal/support/freelist"
+
 // layers lists the packages of this module that each package may import. Domain packages import domain only;
 // transport and storage import domain; components import all three but not each other; only the assembly imports
 // components. Add a new import here with its reason.
@@ -51,18 +54,19 @@ var layers = map[string]string{
 	"engine/traceql":                   "internal/humanize engine/trace",
 	"engine/columnar":                  "engine/trace" + groupParts,
 	"engine/gap":                       "", // what a result lacks
-	"engine/query/internal/planner":    evaluation,
+	"engine/query/internal/planner":    evaluation + reuse,
 	"engine/internal/support/lru":      "",
 	"engine/internal/domain/recall":    "engine/columnar", // typed results that segments keep
 	"engine/internal/support/outcomes": "engine/ringapi",  // recent failures, for ringctl
 	"engine/internal/support/checksum": "",
 	"engine/internal/support/slowlock": "",
+	"engine/internal/support/freelist": "",
 	"engine/internal/support/pause":    "internal/clock",
 	"engine/query/budget":              "", // memory of queries
 	"engine/query/eval":                "engine/trace engine/traceql engine/columnar engine/query/budget",
 	"engine/query/dedup":               evaluation + " engine/query/internal/planner engine/internal/domain/namesakes" + groupParts,
-	"engine/query/search":              "engine/trace engine/traceql engine/columnar engine/query/budget engine/query/eval engine/query/dedup engine/internal/domain/readplan",
-	"engine/query/metrics":             evaluation + " engine/query/dedup engine/query/internal/planner" + groupParts,
+	"engine/query/search":              "engine/trace engine/traceql engine/columnar engine/query/budget engine/query/eval engine/query/dedup engine/internal/domain/readplan" + reuse,
+	"engine/query/metrics":             evaluation + " engine/query/dedup engine/query/internal/planner" + groupParts + reuse,
 	"engine/query/tags":                evaluation + " engine/query/dedup engine/query/internal/planner",
 	"engine/query":                     "engine/trace engine/traceql engine/query/dedup engine/query/search engine/query/metrics engine/query/tags",
 	"engine/query/executor":            "engine/trace engine/panics engine/columnar engine/internal/domain/readplan" + queries, // runs a request on several goroutines
@@ -163,7 +167,7 @@ var layers = map[string]string{
 	"engine/querier":                                    domain + transport + storage + " internal/clock",
 	"engine/frontend":                                   frontendImports,
 	"engine/frontend/tempopb":                           "", // Tempo's messages
-	"engine/backendworker":                              workerImports,
+	"engine/backendworker":                              workerImports + " internal/clock",
 	"engine/ringadmin":                                  ringadminImports,
 	"engine/internal/domain/tracediff":                  "engine/trace engine/traceql", // compares two traces
 	"engine/internal/components/tracepart":              "engine/recent" + domain,      // filters and prunes one trace

@@ -91,7 +91,7 @@ func (c *divider) choose(ctx context.Context, d *division, named planner.IDs, li
 	}
 	d.unnumbered = c.onlyDropsCopies(d.segments)
 	if !d.unnumbered {
-		d.shared, err = c.findShared(ctx, d.segments, byID)
+		d.shared, err = c.findShared(ctx, d.segments, byID, allTraces)
 	}
 	return err
 }

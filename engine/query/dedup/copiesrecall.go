@@ -42,7 +42,8 @@ func (c *divider) compareOrRecall(
 		}
 		return nil
 	}
-	d.shared, err = c.findShared(ctx, group, sortedByID(group))
+	// A replica that has gained tokens reads blocks in which most traces are masked, and nearly all of them are shared.
+	d.shared, err = c.findShared(ctx, group, sortedByID(group), liveTraces)
 	if err != nil {
 		return err
 	}

@@ -148,7 +148,7 @@ func (c *divider) countOnce(ctx context.Context, d *division) (err error) {
 			return err
 		}
 		d.unnumbered = false
-		d.shared, err = c.findShared(ctx, d.segments, sortedByID(d.segments))
+		d.shared, err = c.findShared(ctx, d.segments, sortedByID(d.segments), allTraces)
 		if err != nil {
 			return err
 		}

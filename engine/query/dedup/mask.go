@@ -26,12 +26,11 @@ func (c *divider) maskAll(ctx context.Context, segments []*segment, ranges []IDR
 	masked := func(p *segment) bool { return (tokens(p) != nil || !within(ranges, p.info)) && p.use != UseToExclude }
 	ctx, end := planSegments(ctx, traceIDs, segments, masked)
 	defer end()
+	some := slices.DeleteFunc(slices.Clone(segments), func(p *segment) bool { return !masked(p) })
+	if err := c.Run(len(some), func(i int) error { return c.maskTo(ctx, some[i], tokens(some[i]), ranges) }); err != nil {
+		return err
+	}
 	for _, p := range segments {
-		if masked(p) {
-			if err := c.maskTo(ctx, p, tokens(p), ranges); err != nil {
-				return err
-			}
-		}
 		p.drop(p.lost)
 	}
 	return nil

@@ -72,6 +72,18 @@ func (p *segment) drop(rows columnar.Bitmap) {
 	}
 }
 
+// hasLiveRows reports whether any row of the trace with a number counts. The traces must be loaded.
+func (p *segment) hasLiveRows(number int) bool {
+	if p.live == nil {
+		return true
+	}
+	from, to := p.traces.Offsets[number], p.traces.Offsets[number+1]
+	if p.traces.Perm == nil {
+		return p.live.AnyIn(from, to)
+	}
+	return slices.ContainsFunc(p.traces.Perm[from:to], p.live.Has)
+}
+
 func (p *segment) appendRows(t uint32, dst []uint32) []uint32 {
 	for k := p.traces.Offsets[t]; k < p.traces.Offsets[t+1]; k++ {
 		row := k

@@ -35,8 +35,16 @@ func mayHaveCopies(byID []*segment) bool {
 	return false
 }
 
-// findShared numbers all traces that lie in several segments. It compares only segments whose id ranges overlap.
-func (c *divider) findShared(ctx context.Context, segments, byID []*segment) (sharedTraces int, err error) {
+// listing says which traces of a segment must be considered when shared traces are numbered.
+type listing int
+
+const (
+	allTraces  listing = iota
+	liveTraces         // a trace without live rows may be left out
+)
+
+// findShared numbers the traces that lie in several segments. It compares only segments whose id ranges overlap.
+func (c *divider) findShared(ctx context.Context, segments, byID []*segment, of listing) (sharedTraces int, err error) {
 	var groups [][]*segment
 	for i := 0; i < len(byID); {
 		end, last := i+1, byID[i].info.MaxID
@@ -57,7 +65,7 @@ func (c *divider) findShared(ctx context.Context, segments, byID []*segment) (sh
 	isKnown := func(group []*segment) bool { return groupSlot(ctx, sharings, group, nil).Has() }
 	err = c.loadTraces(ctx, segments, slices.Concat(slices.DeleteFunc(slices.Clone(groups), isKnown)...))
 	for i := 0; i < len(groups) && err == nil; i++ {
-		sharedTraces, err = recallSharedIDs(ctx, groups[i], sharedTraces)
+		sharedTraces, err = recallSharedIDs(ctx, groups[i], sharedTraces, of)
 	}
 	if err == nil {
 		err = c.loadTraces(ctx, segments, slices.DeleteFunc(slices.Clone(segments), (*segment).sharesNone))
@@ -98,7 +106,7 @@ const (
 )
 
 // numberSharedIDs numbers the traces that several of the segments have, starting from sharedTraces.
-func numberSharedIDs(ctx context.Context, segments []*segment, sharedTraces int) (int, error) {
+func numberSharedIDs(ctx context.Context, segments []*segment, sharedTraces int, of listing) (int, error) {
 	var samples []trace.ID
 	for order, p := range segments {
 		t, err := p.load(ctx)
@@ -110,7 +118,7 @@ func numberSharedIDs(ctx context.Context, segments []*segment, sharedTraces int)
 		}
 	}
 	slices.SortFunc(samples, compareIDs)
-	r := idRange{segments: segments, from: make([]int, len(segments)), to: make([]int, len(segments))}
+	r := idRange{segments: segments, of: of, from: make([]int, len(segments)), to: make([]int, len(segments))}
 	r.memory = budget.FromContext(ctx).Part()
 	for next := samplesPerRange; ; next += samplesPerRange {
 		last := next >= len(samples)
@@ -143,6 +151,7 @@ func countBefore(ids []trace.ID, end trace.ID) (n int) {
 // idRange is a range of trace ids in some segments.
 type idRange struct {
 	segments    []*segment
+	of          listing
 	from, to    []int // numbers of the traces, by segment
 	bits        columnar.Bitmap
 	memory      *budget.Budget // of bits
@@ -166,6 +175,9 @@ func (r *idRange) findRepeats() error {
 	once, twice := r.bits[:words], r.bits[words:]
 	for order, p := range r.segments {
 		for i := r.from[order]; i < r.to[order]; i++ {
+			if !r.lists(p, i) {
+				continue
+			}
 			bit := bitOf(&p.traces.IDs[i], shift)
 			if once.Has(bit) {
 				twice.Set(bit)
@@ -175,12 +187,16 @@ func (r *idRange) findRepeats() error {
 	}
 	for order, p := range r.segments {
 		for i := r.from[order]; i < r.to[order]; i++ {
-			if twice.Has(bitOf(&p.traces.IDs[i], shift)) {
+			if twice.Has(bitOf(&p.traces.IDs[i], shift)) && r.lists(p, i) {
 				r.occurrences = append(r.occurrences, occurrence{p.traces.IDs[i], p, order, uint32(i)})
 			}
 		}
 	}
 	return nil
+}
+
+func (r *idRange) lists(p *segment, number int) bool {
+	return r.of == allTraces || p.hasLiveRows(number)
 }
 
 func bitOf(id *trace.ID, shift int) uint32 {

@@ -35,7 +35,7 @@ func TestNumberSharedIDs(t *testing.T) {
 			}
 		}
 		slices.SortFunc(shared, compareIDs)
-		if n, err := numberSharedIDs(t.Context(), segments, 0); n != len(shared) || err != nil {
+		if n, err := numberSharedIDs(t.Context(), segments, 0, allTraces); n != len(shared) || err != nil {
 			t.Fatalf("seed %d: got %d shared traces and %v, want %d", seed, n, err, len(shared))
 		}
 		for i, p := range segments {
@@ -47,6 +47,58 @@ func TestNumberSharedIDs(t *testing.T) {
 			}
 			if !reflect.DeepEqual(p.shared, want) {
 				t.Fatalf("seed %d, segment %d: got %d shared traces, want %d or others", seed, i, len(p.shared), len(want))
+			}
+		}
+	}
+}
+
+// Traces without live rows are not numbered, so the work for a share of the tokens follows the size of that share.
+func TestOnlyLiveTracesAreNumbered(t *testing.T) {
+	for seed := range uint64(50) {
+		r := rand.New(rand.NewPCG(seed, 1))
+		segments, holders := make([]*segment, 2+r.IntN(4)), map[trace.ID]int{}
+		live := make([]map[trace.ID]bool, len(segments))
+		for i := range segments {
+			traces := &columnar.Traces{Offsets: []uint32{0}}
+			for id := range byte(40) {
+				if r.IntN(2) == 0 {
+					traces.IDs = append(traces.IDs, trace.ID{id})
+					traces.Offsets = append(traces.Offsets, traces.Offsets[len(traces.Offsets)-1]+1+r.Uint32N(3))
+				}
+			}
+			rows := int(traces.Offsets[len(traces.IDs)])
+			if r.IntN(2) == 0 { // a head
+				for _, row := range r.Perm(rows) {
+					traces.Perm = append(traces.Perm, uint32(row))
+				}
+			}
+			p := &segment{traces: traces, live: columnar.NewBitmap(rows)}
+			for range rows / 3 {
+				p.live.Set(r.Uint32N(uint32(rows)))
+			}
+			segments[i], live[i] = p, map[trace.ID]bool{}
+			for number, id := range traces.IDs {
+				if len(p.appendRows(uint32(number), nil)) > 0 {
+					live[i][id] = true
+					holders[id]++
+				}
+			}
+		}
+		if _, err := numberSharedIDs(t.Context(), segments, 0, liveTraces); err != nil {
+			t.Fatal(err)
+		}
+		for i, p := range segments {
+			var got, want []trace.ID
+			for _, x := range p.shared {
+				got = append(got, p.traces.IDs[x.Number])
+			}
+			for _, id := range p.traces.IDs {
+				if live[i][id] && holders[id] > 1 {
+					want = append(want, id)
+				}
+			}
+			if !slices.Equal(got, want) {
+				t.Fatalf("seed %d, segment %d: got the shared traces %v, want %v", seed, i, got, want)
 			}
 		}
 	}
@@ -91,8 +143,8 @@ func TestRecallSharedIDs(t *testing.T) {
 			got, want = append(got, new(all[i])), append(want, new(all[i]))
 		}
 		first := r.IntN(10)
-		end, err := recallSharedIDs(t.Context(), got, first)
-		if wantEnd, _ := numberSharedIDs(t.Context(), want, first); end != wantEnd || err != nil {
+		end, err := recallSharedIDs(t.Context(), got, first, allTraces)
+		if wantEnd, _ := numberSharedIDs(t.Context(), want, first, allTraces); end != wantEnd || err != nil {
 			t.Fatalf("got %d shared traces and %v, want %d", end, err, wantEnd)
 		}
 		for i, p := range got {

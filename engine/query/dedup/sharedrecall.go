@@ -62,19 +62,21 @@ func groupSlot[V any](ctx context.Context, kind recall.Kind[V], group []*segment
 	return kind.In(group[0].seg, string(key))
 }
 
-// recallSharedIDs is numberSharedIDs for segments that have no shared traces yet. It reuses an earlier result.
-func recallSharedIDs(ctx context.Context, group []*segment, sharedTraces int) (int, error) {
+// recallSharedIDs is numberSharedIDs for segments that have no shared traces yet. It reuses an earlier result. It
+// keeps only a result for all traces, because other requests have other live rows.
+func recallSharedIDs(ctx context.Context, group []*segment, sharedTraces int, of listing) (int, error) {
 	slot := groupSlot(ctx, sharings, group, nil)
-	if !slot.Exists() {
-		return numberSharedIDs(ctx, group, sharedTraces)
-	}
 	if known, ok := slot.Get(); ok {
 		for i, p := range group {
 			p.shared = renumbered(known.bySegment[i], sharedTraces)
 		}
 		return sharedTraces + known.traces, nil
 	}
-	end, err := numberSharedIDs(ctx, group, sharedTraces)
+	isMasked := func(p *segment) bool { return p.live != nil }
+	if !slot.Exists() || of == liveTraces && slices.ContainsFunc(group, isMasked) {
+		return numberSharedIDs(ctx, group, sharedTraces, of)
+	}
+	end, err := numberSharedIDs(ctx, group, sharedTraces, allTraces)
 	if err != nil {
 		return 0, err
 	}

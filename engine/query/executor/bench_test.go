@@ -3,6 +3,8 @@
 package executor_test
 
 import (
+	"fmt"
+	"math"
 	"os"
 	"path/filepath"
 	"syscall"
@@ -13,6 +15,7 @@ import (
 	"github.com/ringctl/ringctl/engine/bucket/local"
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/engine/query/dedup"
 	"github.com/ringctl/ringctl/engine/query/executor"
 	"github.com/ringctl/ringctl/engine/query/metrics"
 	"github.com/ringctl/ringctl/engine/query/search"
@@ -115,4 +118,29 @@ func BenchmarkFirst(b *testing.B) {
 		best = min(best, cpu()-began)
 	}
 	b.ReportMetric(best.Seconds()*1e3, "best-cpu-ms")
+}
+
+// BenchmarkFirstShare opens the blocks in RINGCTL_BENCH_BLOCKS and counts the spans of some tokens, as a replica does
+// after it has gained these tokens. The blocks should be the uploads of several replicas, so that they hold copies.
+func BenchmarkFirstShare(b *testing.B) {
+	dir := os.Getenv("RINGCTL_BENCH_BLOCKS")
+	if dir == "" {
+		b.Skip("RINGCTL_BENCH_BLOCKS is not set")
+	}
+	for _, percent := range []uint32{4, 20, 50, 100} {
+		b.Run(fmt.Sprint(percent, "%"), func(b *testing.B) {
+			best := time.Hour
+			for b.Loop() {
+				began := cpu()
+				sources, start, end := openBlocks(b, dir)
+				req := query.Request{Metrics: &metrics.Request{Query: `{ } | rate()`, Start: start, End: end, Step: 15e9}}
+				share := []dedup.TokenRange{{Last: math.MaxUint32 / 100 * percent}}
+				if _, err := executor.Run(b.Context(), req.WithTokens(share, nil), sources, 1); err != nil {
+					b.Fatal(err)
+				}
+				best = min(best, cpu()-began)
+			}
+			b.ReportMetric(best.Seconds()*1e3, "best-cpu-ms")
+		})
+	}
 }

@@ -5,9 +5,9 @@ import (
 	"context"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/support/freelist"
 	"github.com/ringctl/ringctl/engine/query/eval"
 	"github.com/ringctl/ringctl/engine/query/internal/planner"
 	"github.com/ringctl/ringctl/engine/trace"
@@ -36,8 +36,8 @@ type comparison struct {
 	recount       map[comparedGroup]*valueSet
 	recountedKeys map[traceql.Scope]map[string]bool // of the attributes among them
 
-	extractKey string    // see extractSlot
-	units      sync.Pool // of *comparedUnit
+	extractKey string // see extractSlot
+	units      freelist.List[comparedUnit]
 }
 
 func newComparison(m *traceql.MetricPipe) (*comparison, error) {

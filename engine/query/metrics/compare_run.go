@@ -48,10 +48,7 @@ type comparedUnit struct {
 func (c *comparison) run(
 	s *eval.Scan, counter *comparisonCounter, unit *dedup.Unit, find func() (columnar.Bitmap, error),
 ) error {
-	u, ok := c.units.Get().(*comparedUnit)
-	if !ok {
-		u = new(comparedUnit)
-	}
+	u := c.units.Get()
 	defer c.units.Put(u)
 	u.s, u.counter, u.unit = s, counter, unit
 	slot := counter.p.extractSlot(unit)

@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"context"
 	"math"
-	"sync"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/internal/domain/summary"
+	"github.com/ringctl/ringctl/engine/internal/support/freelist"
 	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/query/dedup"
 	"github.com/ringctl/ringctl/engine/query/eval"
@@ -94,7 +94,7 @@ type Plan struct {
 	functions []*function
 	exemplars int
 	weighted  bool // has the hint extrapolate
-	scans     sync.Pool
+	scans     freelist.List[eval.Scan]
 
 	summarized summary.Hours // see LeaveOut
 }
@@ -128,7 +128,6 @@ func Prepare(req Request) (*Plan, error) {
 		}
 	}
 	p.hints()
-	p.scans.New = func() any { return new(eval.Scan) }
 	return p, nil
 }
 
@@ -236,7 +235,7 @@ func (p *Plan) evaluate(ctx context.Context, u *dedup.Unit, counter *comparisonC
 		ctx, end = p.readUnitAhead(ctx, u)
 		defer end()
 	}
-	s := p.scans.Get().(*eval.Scan)
+	s := p.scans.Get()
 	defer p.scans.Put(s)
 	defer s.End()
 	if err := u.Begin(ctx, s); err != nil {

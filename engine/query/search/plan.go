@@ -5,10 +5,10 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"sync"
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/internal/domain/readplan"
+	"github.com/ringctl/ringctl/engine/internal/support/freelist"
 	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/query/dedup"
 	"github.com/ringctl/ringctl/engine/query/eval"
@@ -26,7 +26,7 @@ type Plan struct {
 	shown       []*traceql.Attr
 	filterNeeds readplan.Needs // of pipe
 	mostRecent  bool
-	scans       sync.Pool
+	scans       freelist.List[eval.Scan]
 }
 
 // Prepare compiles a search. Its errors are a *traceql.Error, an *eval.UnsupportedError or a *budget.LimitError.
@@ -59,7 +59,6 @@ func Prepare(req Request) (*Plan, error) {
 	}
 	p.filterNeeds.AddStage(q.Pipeline)
 	p.shown = shownAttrs(q.Pipeline)
-	p.scans.New = func() any { return new(eval.Scan) }
 	return p, nil
 }
 
@@ -128,7 +127,7 @@ func (p *Plan) scan(ctx context.Context, u *dedup.Unit, use func(*eval.Scan, eva
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	s := p.scans.Get().(*eval.Scan)
+	s := p.scans.Get()
 	defer p.scans.Put(s)
 	defer s.End()
 	if err := u.Begin(ctx, s); err != nil {

@@ -8,10 +8,10 @@ package planner
 
 import (
 	"context"
-	"sync"
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/internal/domain/readplan"
+	"github.com/ringctl/ringctl/engine/internal/support/freelist"
 	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/query/eval"
 	"github.com/ringctl/ringctl/engine/trace"
@@ -41,14 +41,14 @@ type Runner = func(n int, f func(i int) error) error
 func scanEach(
 	ctx context.Context, segments []Segment, run Runner, wanted func(i int) bool, f func(i int, s *eval.Scan) error,
 ) error {
-	scans := sync.Pool{New: func() any { return new(eval.Scan) }}
+	var scans freelist.List[eval.Scan]
 	return run(len(segments), func(i int) error {
 		if !wanted(i) {
 			return nil
 		}
 		step, end := budget.Step(ctx)
 		defer end()
-		s := scans.Get().(*eval.Scan)
+		s := scans.Get()
 		defer scans.Put(s)
 		defer s.End()
 		s.Begin(step, segments[i].Data, segments[i].Live)
