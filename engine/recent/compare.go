@@ -261,8 +261,12 @@ func (k Keys) RemoveHeldWithin(
 	overlaps := func(start, end int64) bool { return start <= last && first <= end }
 	var segments []arrived
 	for _, a := range k.store.arrivedSince(tenantID, time.Unix(0, 0)) {
-		if a.block == nil && overlaps(a.Info().Start, a.Info().End) {
-			segments = append(segments, a)
+		if head, ok := a.Segment.(*segment); ok {
+			// The wanted spans are usually among the last rows, and a comparison is far cheaper than a key.
+			a.first = slices.IndexFunc(head.cols.Start, func(start int64) bool { return overlaps(start, start) })
+			if a.first >= 0 {
+				segments = append(segments, a)
+			}
 		}
 	}
 	var blocks []*localBlock // listed after the heads, so that a cut that becomes a block meanwhile is not missed

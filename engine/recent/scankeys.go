@@ -34,10 +34,26 @@ func (k Keys) each(
 func (k Keys) eachInHead(s *segment, first int, wanted func(trace.ID) bool, visit func(row uint32, key uint64) bool) {
 	span, kind := s.cols.Fixed[block.ColSpanID].Ints, s.cols.Fixed[block.ColKind].Codes
 	accepted, ofTrace, read := false, uint64(0), 0
+	var chosen columnar.Bitmap // the traces that wanted accepts, if asking once for each is less work
+	if wanted != nil && len(s.cols.IDs) < s.cols.Rows-first {
+		chosen = columnar.NewBitmap(len(s.cols.IDs))
+		for no, id := range s.cols.IDs {
+			if wanted(id) {
+				chosen.Set(uint32(no))
+			}
+		}
+	}
 	defer func() { k.store.m.compared.Add(float64(read)) }()
 	for row := first; row < s.cols.Rows; row++ {
 		if no := s.cols.Trace[row]; row == first || no != s.cols.Trace[row-1] {
-			accepted, ofTrace = wanted == nil || wanted(s.cols.IDs[no]), traceKey(s.cols.IDs[no])
+			if chosen != nil {
+				accepted = chosen.Has(no)
+			} else {
+				accepted = wanted == nil || wanted(s.cols.IDs[no])
+			}
+			if accepted {
+				ofTrace = traceKey(s.cols.IDs[no])
+			}
 		}
 		if !accepted {
 			continue

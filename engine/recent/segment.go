@@ -256,7 +256,7 @@ func (v *vector) Read(ctx context.Context, within columnar.Bitmap, dst *columnar
 		for i, x := range c.Ints {
 			out[i] = math.Float64frombits(uint64(x))
 		}
-	case c.Ints != nil && v.positive:
+	case v.positive && slices.ContainsFunc(c.Ints, func(x int64) bool { return x < 0 }):
 		out := dst.UseInts(len(c.Ints))
 		for i, x := range c.Ints {
 			out[i] = max(x, 0)

@@ -57,6 +57,21 @@ func (t *tenantState) hasNewBlock() bool {
 	return slices.ContainsFunc(t.blocks, func(b *localBlock) bool { return b.uploaded.IsZero() })
 }
 
+// UploadedBlocks returns the blocks of all tenants that the store has uploaded, and still has on its disk. Callers must
+// not change them.
+//
+// Not for use outside this module.
+func (s *Store) UploadedBlocks() (metas []*block.Meta) {
+	for _, t := range s.allTenants() {
+		s.eachBlock(t.id, func(b *localBlock) {
+			if s.cfg.Upload != nil && !b.uploaded.IsZero() {
+				metas = append(metas, b.meta)
+			}
+		})
+	}
+	return metas
+}
+
 // uploadedName is the file that marks an uploaded block. Earlier releases look for
 // it too.
 const uploadedName = "shipped"
