@@ -40,7 +40,10 @@ func (r *Reconciler) reconcile(ctx context.Context) {
 			return
 		case <-soon:
 		case <-tick.C:
-			if round++; round%int(progressPeriod/exchangePeriod) == 0 && r.digests.changedWithin(2*progressPeriod) {
+			if round++; round%int(progressPeriod/exchangePeriod) != 0 {
+				continue
+			}
+			if hasUploaded := r.followUploads(); hasUploaded || r.digests.changedWithin(2*progressPeriod) {
 				r.saveProgress()
 			}
 		}

@@ -51,7 +51,10 @@ func TestDepartureAfterAStepBack(t *testing.T) {
 		if err := a.check(t.Context(), &query.Request{Tenant: "t"}); !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("compared %s: got %v for a search, want %s", compared, err, want)
 		}
-		if got, want := decide(a.Reconciler, (*core).notSyncedSinceLoss)["b"], compared != "afterwards"; got != want {
+		lastCopies := decide(a.Reconciler, func(c *core, now time.Time) map[string]bool {
+			return c.mayHaveLastCopies(nil, now)
+		})
+		if got, want := lastCopies["b"], compared != "afterwards"; got != want {
 			t.Errorf("compared %s: got %v for whether a confirmation needs b, want %v", compared, got, want)
 		}
 	}

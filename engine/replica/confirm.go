@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -77,12 +76,8 @@ func (r *Reconciler) check(ctx context.Context, q *query.Request) error {
 	if !ok || r.store.CompleteSince().Unix() <= self.RegisteredTimestamp {
 		return nil
 	}
-	for id, behind := range decide(r, (*core).notSyncedSinceLoss) {
-		if behind {
-			return fmt.Errorf("it has lost its disk and not yet copied the spans of %s", id)
-		}
-	}
-	return nil
+	lostAt := r.store.CompleteSince()
+	return decide(r, func(c *core, now time.Time) error { return c.checkOwnLoss(lostAt, now) })
 }
 
 // explainShard replaces the error of a confirmation if its cause is that the querier knows another shard size. The

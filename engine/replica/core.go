@@ -53,13 +53,14 @@ type core struct {
 	restored   map[string]*checkpoint // by the last process, for the links that do not exist yet
 	roster     roster                 // of the last survey
 	covered    map[blockKey]coverage
+	uploads    uploads
 }
 
 // newCore returns the core of a replica whose disk is complete since a time, and has a note of the last process.
 func newCore(cfg *Config, completeSince time.Time, note recent.Placement) *core {
 	c := &core{
 		id: cfg.ID, blocksAfter: cfg.BlocksAfter, departedFor: cfg.BlocksAfter, left: completeSince,
-		links: map[string]*link{}, covered: map[blockKey]coverage{}, share: &share{},
+		links: map[string]*link{}, covered: map[blockKey]coverage{}, share: &share{}, uploads: uploads{},
 		absent: map[string]absence{}, gone: map[string]leaving{}, restored: map[string]*checkpoint{},
 		spread: spread{note.Factor, note.ZoneAware}, thin: thinSpans{copies: note.FewestCopies}, hadPeers: note.HadPeers,
 	}

@@ -16,7 +16,7 @@ import (
 //
 // No span is lost that way. The replica's copy is in its head, in a block that is not listed yet, or in a listed one.
 // That is either on its disk and read in place of what it was merged into, or it is not, and then nothing that it was
-// merged into is left out.
+// merged into is left out. uploads.go handles the case that the bucket has lost the replica's block.
 
 // blockStore is a [Store] that can name its blocks.
 type blockStore interface {
@@ -109,6 +109,9 @@ func (c *core) coverMerged(tenantID string, id block.ID, inputs, own []block.ID,
 // ownInstead returns the recent blocks to read for a confirmed request. In place of a block whose inputs are all
 // covered or this replica's own, it lists the own ones.
 func (r *Reconciler) ownInstead(q *query.Request, isOwn func(block.ID) bool) (read []block.ID) {
+	if r.lacksUpload(q, isOwn) {
+		return q.RecentBlocks
+	}
 	tokens, _ := q.Tokens()
 	wanted := newScopes(requested(tokens))
 	for _, id := range q.RecentBlocks {

@@ -256,6 +256,44 @@ func TestRefreshReadsOnlyOwnBlocks(t *testing.T) {
 	})
 }
 
+// The bucket loses the block of a replica, which drops its own copy later. The blocks of the others have the spans too.
+func TestCoveredBlocksMakeUpForALostOne(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newUploading(t, rand.New(rand.NewPCG(1, 1)), "a", "b", "c")
+		a := c.peers["a"]
+		expect := func(when string, wantReads bool) {
+			t.Helper()
+			got, confirmed := c.count(a, "{ } | count_over_time()")
+			if !confirmed || got != 3 || (len(c.opened) > 1) != wantReads {
+				t.Fatalf("%s: got %d spans (confirmed: %v) and reads of %v, want 3 (with the blocks of the others: %v)",
+					when, got, confirmed, c.opened, wantReads)
+			}
+		}
+		c.push(trace.ID{1, 1}, export(trace.ID{1, 1}, 3), -1)
+		time.Sleep(2 * time.Second) // virtual
+		for _, r := range c.peers {
+			if err := r.store.Flush(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+		}
+		expect("after the uploads", false)
+		own := a.store.UploadedBlocks()[0].ID
+		time.Sleep(30 * time.Second) // virtual
+		expect("without the copy on the disk", false)
+
+		c.mu.Lock()
+		c.metas = slices.DeleteFunc(c.metas, func(m *block.Meta) bool { return m.ID == own })
+		c.mu.Unlock()
+		expect("without the block in the bucket", true)
+
+		next := newReconciler(a.cfg, a.store, c.peers, slog.New(slog.DiscardHandler), nil)
+		defer next.end()
+		if got := next.core.uploads.sorted(); len(got) != 1 || got[0].ID != own {
+			t.Errorf("got the uploads %v for the next process, want %s", got, own)
+		}
+	})
+}
+
 // A replica stands in for another one that has just left. It has had no count before, and must still know that it need
 // not read the blocks of the absent replica.
 func TestAReplicaWithoutCountsCoversTheBlocksOfLargeTenants(t *testing.T) {

@@ -101,8 +101,9 @@ func (c *core) checkSoleCopies(now time.Time) error {
 func (r *Reconciler) LacksDepartedSpans() bool { return decide(r, (*core).checkSoleCopies) != nil }
 
 // sharedWith reports whether the departed instance and another one may have acknowledged spans that no third one has.
+// The other one may be the departed instance itself, because a partition keeps an owner that has left its ring.
 func (d *departure) sharedWith(other *ring.Instance, cfg ring.Config) bool {
-	if cfg.ZoneAwareness && d.zone != "" && d.zone == other.Zone {
+	if d.id == other.ID || (cfg.ZoneAwareness && d.zone != "" && d.zone == other.Zone) {
 		return false
 	}
 	lastWrite := time.Unix(other.Timestamp, 0).Add(cfg.HeartbeatTimeout)

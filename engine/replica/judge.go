@@ -116,13 +116,18 @@ func unequal(owners []*ring.Instance, equal map[string]bool) string {
 	return strings.Join(ids, ", ")
 }
 
-// notSyncedSinceLoss returns the replicas whose spans this one has not copied since a replica left.
-func (c *core) notSyncedSinceLoss(now time.Time) map[string]bool {
-	out, losses := map[string]bool{}, c.losses(nil, now)
-	for i := range c.others {
-		out[i.ID] = c.links[i.ID].isBehind(losses)
+// checkOwnLoss returns an error until this replica has copied from all others since it has lost its disk. From then on
+// it is a replica like any other, so it must not count as failed again when another one leaves or loses its disk.
+func (c *core) checkOwnLoss(lostAt, now time.Time) error {
+	if now.Sub(lostAt) > c.blocksAfter {
+		return nil
 	}
-	return out
+	for i := range c.others {
+		if !c.links[i.ID].isCaughtUpAfter(lostAt, 0) {
+			return fmt.Errorf("it has lost its disk and not yet copied the spans of %s", i.ID)
+		}
+	}
+	return nil
 }
 
 // mayHaveLastCopies returns the replicas that may have the last copy of a span which this one lacks, because the other

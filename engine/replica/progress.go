@@ -27,6 +27,7 @@ type progress struct {
 	ID      string          `json:"id"`
 	Shares  []sharedCursors `json:"shares"`
 	Covered []coveredBlocks `json:"covered,omitempty"`
+	Uploads []upload        `json:"uploads,omitempty"`
 }
 
 // sharedCursors has the checkpoints of one share.
@@ -56,7 +57,7 @@ type coveredBlocks struct {
 // progress returns what the next process may rely on.
 func (c *core) progress() progress {
 	c.takeCheckpoints()
-	p, shares := progress{ID: c.id}, map[*share]int{}
+	p, shares := progress{ID: c.id, Uploads: c.uploads.sorted()}, map[*share]int{}
 	for _, id := range slices.Sorted(maps.Keys(c.links)) {
 		l := c.links[id]
 		from := l.debt.from
@@ -106,6 +107,9 @@ func (c *core) restore(p *progress, now time.Time) {
 		for _, peer := range s.Peers {
 			c.restored[peer.ID], c.absent[peer.ID] = &checkpoint{former, peer.Cursor, peer.Started}, absence{peer.Zone, now}
 		}
+	}
+	for _, u := range p.Uploads {
+		c.uploads.add(u, now)
 	}
 	for _, g := range p.Covered {
 		tokens := &scope{rangesOf(g.Tokens)}
