@@ -135,7 +135,8 @@ func (f *Frontend) runOn(ctx context.Context, addr string, job *query.Job, mayLe
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	response, err := f.runner.RunJob(peer.OnSuspicion(ctx, func() { cancel(errSuspect) }), addr, job)
+	leave := func(bool) { cancel(errSuspect) } // the first notice is always a suspicion
+	response, err := f.runner.RunJob(peer.OnSuspicion(ctx, leave), addr, job)
 	if err != nil && errors.Is(context.Cause(ctx), errSuspect) {
 		return nil, errSuspect
 	}

@@ -78,7 +78,7 @@ type probed struct {
 func (p *probed) RunJob(ctx context.Context, addr string, _ *query.Job) (*query.Response, error) {
 	p.calls += addr
 	if notify := peer.SuspicionOf(ctx); notify != nil && strings.Contains(p.suspect, addr) {
-		notify()
+		notify(true)
 	}
 	if strings.Contains(p.down, addr) {
 		return nil, status.Error(codes.Unavailable, "connection refused")

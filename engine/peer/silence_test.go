@@ -77,7 +77,8 @@ func TestSilentNode(t *testing.T) {
 	n.mu.Lock()
 	impatient, suspect := context.WithCancel(t.Context())
 	defer suspect()
-	_, err = c.Query(OnSuspicion(impatient, suspect), l.Addr().String(), RoleIngester, requests()["search"])
+	watched := OnSuspicion(impatient, func(bool) { suspect() })
+	_, err = c.Query(watched, l.Addr().String(), RoleIngester, requests()["search"])
 	if impatient.Err() == nil {
 		t.Errorf("got %v from a node that does not respond, want a suspicion first", err)
 	}

@@ -27,14 +27,15 @@ const (
 type suspicionKey struct{}
 
 // OnSuspicion returns a context for one call of [Client.Query] or [Client.RunJob]. The client calls notify, from
-// another goroutine, if the node seems to hang. The call goes on, because the node may only be slow.
-func OnSuspicion(ctx context.Context, notify func()) context.Context {
+// another goroutine, when the node begins to seem to hang, and again when it has responded after all. The call goes on,
+// because the node may only be slow.
+func OnSuspicion(ctx context.Context, notify func(suspect bool)) context.Context {
 	return context.WithValue(ctx, suspicionKey{}, notify)
 }
 
 // SuspicionOf returns the function of [OnSuspicion], or nil.
-func SuspicionOf(ctx context.Context) func() {
-	notify, _ := ctx.Value(suspicionKey{}).(func())
+func SuspicionOf(ctx context.Context) func(suspect bool) {
+	notify, _ := ctx.Value(suspicionKey{}).(func(bool))
 	return notify
 }
 
@@ -46,24 +47,35 @@ type probes struct {
 	took     time.Duration // the last answered one
 }
 
-// watchClosely calls notify if a node becomes suspect before stop is called.
-func (c *Client) watchClosely(ctx context.Context, cc *conn, notify func()) (stop func() bool) {
-	first := closeProbes
+// watchClosely calls notify whenever a node becomes suspect or stops being so, until ctx ends.
+func (c *Client) watchClosely(ctx context.Context, cc *conn, notify func(suspect bool)) (stop func() bool) {
+	began, first := time.Now(), closeProbes
 	if cc.probes.unansweredFor() > suspectAfter {
 		first = 0
 	}
 	return time.AfterFunc(first, func() {
-		for {
+		for suspect := false; ; {
 			cc.probeSoon(ctx)
-			if waited := cc.probes.unansweredFor(); waited >= suspectAfter && waited > suspectFactor*c.slowestProbe(cc) {
-				notify()
-				return
+			silence := cc.probes.unansweredFor()
+			// A suspect stays one until it responds, even if the probes of other nodes become slow meanwhile.
+			hangs := silence >= suspectAfter && (suspect || seemsToHang(silence, time.Since(began), c.slowestProbe(cc)))
+			if hangs != suspect {
+				suspect = hangs
+				notify(suspect)
 			}
 			if clock.Sleep(ctx, closeProbes) != nil {
 				return
 			}
 		}
 	}).Stop
+}
+
+// seemsToHang judges a probe that has been unanswered for some time, during a call of some age.
+//
+// Leaving a node wastes the work that it has done for the call, and a node that works hard is often late with one of
+// its many probes. So the silence must last for a third of the call.
+func seemsToHang(silence, age, othersTake time.Duration) bool {
+	return silence > suspectFactor*othersTake && 3*silence >= age
 }
 
 func (p *probes) unansweredFor() time.Duration {

@@ -1,6 +1,7 @@
 package querier
 
 import (
+	"context"
 	"errors"
 	"maps"
 	"sync"
@@ -14,9 +15,25 @@ import (
 // replica declines these tokens instead of copying their spans first, and the querier gives them to their other owners.
 // Only if no other owner can answer does the querier insist.
 
-// errDeclinedElsewhere cancels the calls of a first round in which a replica has declined. The next round calls all
-// replicas again, so waiting for the others would only add their time. Later rounds do wait, to learn all declines.
+// errDeclinedElsewhere cancels the calls of a round in which a replica has declined. The next round calls all replicas
+// again, so waiting for the others would only add their time.
 var errDeclinedElsewhere = errors.New("another replica has declined its tokens")
+
+// declineWait delays the end of a later round after a decline. A drain makes every replica of a zone decline, and each
+// of them would otherwise cost a round of its own.
+const declineWait = 100 * time.Millisecond
+
+// endAfterDecline cancels the other calls of a round. A query that has already run for long lets them finish, so that
+// replicas which keep declining cannot prevent a result.
+func (r *round) endAfterDecline(cancel context.CancelCauseFunc) {
+	switch {
+	case !r.q.CountOnce():
+	case len(r.earlier) == 0:
+		cancel(errDeclinedElsewhere)
+	case r.mayAbandon:
+		time.AfterFunc(declineWait, func() { cancel(errDeclinedElsewhere) })
+	}
+}
 
 // decline is the reason for excluding a replica from some tokens.
 type decline struct {

@@ -123,3 +123,43 @@ func TestADeclineDoesNotWaitForTheOtherReplicas(t *testing.T) {
 		}
 	})
 }
+
+// lateDecliners is slowOwners in which some replicas take a moment to decline.
+type lateDecliners struct {
+	slowOwners
+	delays map[string]time.Duration
+}
+
+func (l *lateDecliners) Query(
+	ctx context.Context, addr string, role peer.Role, q *query.Request,
+) (*query.Response, error) {
+	if err := clock.Sleep(ctx, l.delays[addr]); err != nil {
+		return nil, err
+	}
+	return l.slowOwners.Query(ctx, addr, role, q)
+}
+
+// After a drain, all replicas of a zone decline. The first round learns only of the fastest one.
+func TestLaterDeclinesShareARoundAndDoNotWaitForResults(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		d := ring.NewDesc()
+		for n, id := range []string{"near-0", "near-1", "near-2", "far-0"} {
+			zone, _, _ := strings.Cut(id, "-")
+			d.Instances[id] = ring.Instance{ID: id, Addr: id, Zone: zone, Tokens: []uint32{100 * uint32(n+1)}}
+		}
+		rings := ringsOf(ring.New(d, ring.Config{ReplicationFactor: 2, ZoneAwareness: true}))
+		all := []dedup.TokenRange{{Last: ^uint32(0)}}
+		replicas := &lateDecliners{delays: map[string]time.Duration{
+			"near-0": time.Millisecond, "near-1": 10 * time.Millisecond, "near-2": 30 * time.Millisecond,
+		}}
+		replicas.lacks = map[string][]dedup.TokenRange{"near-0": all, "near-1": all, "near-2": all}
+		q := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: time.Minute}, rings, &cluster{}, replicas)
+		began := time.Now()
+		response, err := q.RunJob(t.Context(), &query.Job{Request: countRequest(), Recent: true})
+		slices.Sort(replicas.calls)
+		got, want := fmt.Sprint(replicas.calls, " ", time.Since(began)), "[far-0 far-0 near-0? near-1? near-2?] 1.111s"
+		if err != nil || len(response.Missing) > 0 || got != want {
+			t.Errorf("got %s, %+v and %v; want %s and a complete result", got, response, err, want)
+		}
+	})
+}

@@ -7,6 +7,8 @@ import (
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
+
+	"github.com/ringctl/ringctl/engine/peer"
 )
 
 // A replica that takes long may be stuck, or the query may be heavy. Leaving the replica out helps in the first case
@@ -21,10 +23,28 @@ var (
 
 // calls are the calls of a round to its replicas, by index.
 type calls struct {
-	pending          map[int]ReplicaKey
-	cancels          map[int]context.CancelCauseFunc
-	cancelAll        context.CancelCauseFunc
-	ended, suspected chan int
+	pending   map[int]ReplicaKey
+	cancels   map[int]context.CancelCauseFunc
+	cancelAll context.CancelCauseFunc
+	ended     chan int
+	suspected chan suspicion
+	replaced  bool // see [round.replaceSuspects]
+}
+
+// suspicion reports whether the replica of a call seems to hang now.
+type suspicion struct {
+	call    int
+	suspect bool
+}
+
+// watch returns the context for a call whose suspicions the round wants to know.
+func (c *calls) watch(ctx context.Context, call int) context.Context {
+	return peer.OnSuspicion(ctx, func(suspect bool) {
+		select {
+		case c.suspected <- suspicion{call, suspect}:
+		case <-ctx.Done():
+		}
+	})
 }
 
 // await returns when all calls have ended. It cancels those that are not worth waiting for.
@@ -34,14 +54,28 @@ func (r *round) await(ctx context.Context, c *calls) {
 	overdue, tooLate := time.NewTimer(timeout), time.NewTimer(limit)
 	defer overdue.Stop()
 	defer tooLate.Stop()
+	var took time.Duration // the last call that has ended, of a replica that is no suspect
+	replace := time.NewTimer(limit)
+	defer replace.Stop()
 	for len(c.pending) > 0 {
+		replace.Stop()
+		if r.waitsOnlyForSuspects(c) {
+			replace.Reset(suspectsGrace(took) - time.Since(began))
+		}
 		select {
 		case i := <-c.ended:
+			ended := time.Since(began)
+			if !r.suspects[c.pending[i]] {
+				took = ended
+			}
 			delete(c.pending, i)
-			took := time.Since(began)
-			overdue.Reset(max(timeout, 2*took) - took)
-		case i := <-c.suspected:
-			r.suspect(c, i)
+			overdue.Reset(max(timeout, 2*ended) - ended)
+		case s := <-c.suspected:
+			if key, pending := c.pending[s.call]; pending {
+				r.suspects[key] = s.suspect
+			}
+		case <-replace.C:
+			r.replaceSuspects(c)
 		case <-overdue.C:
 			if r.canSpare(c.pending) {
 				c.cancelAll(errOverdue)
@@ -56,15 +90,32 @@ func (r *round) await(ctx context.Context, c *calls) {
 	}
 }
 
-// suspect notes that the replica of a call seems to hang. A count gives the replica's tokens to their other owners.
-func (r *round) suspect(c *calls, i int) {
-	key, pending := c.pending[i]
-	if !pending {
-		return
+// waitsOnlyForSuspects reports whether all pending replicas of a count seem to hang, and have not been dealt with.
+func (r *round) waitsOnlyForSuspects(c *calls) bool {
+	for _, key := range c.pending {
+		if !r.suspects[key] {
+			return false
+		}
 	}
-	r.suspects[key] = true
-	if r.q.CountOnce() && !hasCause(r.earlier, errSuspect) && r.canSpare(map[int]ReplicaKey{i: key}) {
-		c.cancels[i](errSuspect)
+	return r.q.CountOnce() && !c.replaced && !hasCause(r.earlier, errSuspect)
+}
+
+// suspectsGrace returns how long a count waits for its suspects in all, given the time that the other replicas took.
+//
+// On busy machines, a replica can be late with a probe without hanging. Its stand-ins have empty caches, so asking them
+// would add to the load, and make more replicas suspect. Slow responses of the others are the sign of that case.
+func suspectsGrace(others time.Duration) time.Duration {
+	const quick = 400 * time.Millisecond // covers a confirmation that has waited for the suspect too
+	return others + lagFactor*max(others-quick, 0)
+}
+
+// replaceSuspects gives the tokens of the pending replicas to their other owners, as far as there are any.
+func (r *round) replaceSuspects(c *calls) {
+	c.replaced = true
+	for i, key := range c.pending {
+		if r.canSpare(map[int]ReplicaKey{i: key}) {
+			c.cancels[i](errSuspect)
+		}
 	}
 }
 

@@ -21,6 +21,9 @@ import (
 // frozen is added to the time of a replica that does not even answer probes.
 const frozen = time.Nanosecond
 
+// stalled is added to the time of a replica that is late with one probe.
+const stalled = 2 * time.Nanosecond
+
 // slow delays the responses of a cluster by address.
 type slow struct {
 	*cluster
@@ -28,8 +31,13 @@ type slow struct {
 }
 
 func (s slow) Query(ctx context.Context, addr string, role peer.Role, q *query.Request) (*query.Response, error) {
-	if notify := peer.SuspicionOf(ctx); notify != nil && s.takes[addr]%time.Second == frozen {
-		defer time.AfterFunc(200*time.Millisecond, notify).Stop()
+	if notify, mark := peer.SuspicionOf(ctx), s.takes[addr]%time.Second; notify != nil {
+		if mark == frozen || mark == stalled {
+			defer time.AfterFunc(200*time.Millisecond, func() { notify(true) }).Stop()
+		}
+		if mark == stalled {
+			defer time.AfterFunc(300*time.Millisecond, func() { notify(false) }).Stop()
+		}
 	}
 	if err := clock.Sleep(ctx, s.takes[addr]); err != nil {
 		return nil, err
@@ -116,6 +124,18 @@ func TestSlowReplicas(t *testing.T) {
 		},
 		"a frozen owner is replaced at once": {
 			countRequest(), owners(abc), takes{"a": stuck + frozen}, outcome{after: s / 5},
+		},
+		"a frozen owner is replaced as soon as the others have responded quickly": {
+			countRequest(), owners([]string{"a", "c"}, []string{"b"}), takes{"a": stuck + frozen, "b": s / 4},
+			outcome{after: s / 2},
+		},
+		"a suspect gets more time if the others are slow too": {
+			countRequest(), owners([]string{"a", "c"}, []string{"b"}), takes{"a": 2*s + frozen, "b": s, "c": 5 * s},
+			outcome{after: 2*s + frozen},
+		},
+		"a suspect that has responded again keeps its tokens": {
+			countRequest(), owners([]string{"a", "c"}, []string{"b"}), takes{"a": 2*s + stalled, "b": s / 3, "c": 5 * s},
+			outcome{after: 2*s + stalled},
 		},
 		"the only owner may be frozen for a while": {
 			countRequest(), owners(abc[:1]), takes{"a": s + frozen}, outcome{after: s + frozen},

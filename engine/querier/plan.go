@@ -97,6 +97,11 @@ func (r *Replica) countsRecentBlocks() bool {
 	return r.ReadsRecentBlocks && (r.RecentBlockTokens == nil || len(r.RecentBlockTokens) > 0)
 }
 
+// countsRecentBlocks reports whether the replicas count the recent blocks, so that the querier must not.
+func (p *Plan) countsRecentBlocks() bool {
+	return slices.ContainsFunc(p.Replicas, func(r Replica) bool { return r.countsRecentBlocks() })
+}
+
 // countsSpans reports whether several replicas may count the spans of one trace. Metrics of whole traces need them in one
 // place; searches find the trace in both.
 func countsSpans(q *query.Request) bool { return q.Search != nil || !q.WholeTraces }

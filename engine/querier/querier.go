@@ -82,9 +82,10 @@ func (q *Querier) RunJob(ctx context.Context, job *query.Job) (*query.Response, 
 	g := &merger{ctx: ctx, q: &job.Request}
 	var wg sync.WaitGroup
 	var plan Plan
+	var last *Plan
 	if job.Recent {
 		plan = q.plan(&job.Request, nil)
-		wg.Go(func() { q.queryReplicas(ctx, plan, g) })
+		wg.Go(func() { last = q.queryReplicas(ctx, plan, g) })
 	}
 	var late []string // only the responses of the replicas tell whether these must be read
 	if len(plan.Replicas) > 0 {
@@ -92,16 +93,34 @@ func (q *Querier) RunJob(ctx context.Context, job *query.Job) (*query.Response, 
 	}
 	early := *job
 	early.Blocks = without(job.Blocks, late)
-	q.evaluate(ctx, q.open(ctx, &early, &plan), g)
-	if job.Recent && job.Late != nil {
-		g.late = query.MergeTimes(executor.LateInRecentData(ctx, &job.Request, plan.Local),
-			executor.LateInRecentBlocks(ctx, &job.Request, q.blocks))
-	}
+	here := q.evaluateHere(ctx, &early, &plan)
 	wg.Wait()
+	if last != nil && !leavesTheSame(&plan, last) {
+		here = q.evaluateHere(ctx, &early, last)
+	}
+	g.addAll(here)
 	rest := executor.NewQuery(&job.Request, q.blocks, nil)
 	rest.Open(ctx, without(late, g.own), dedup.UseAll)
 	q.evaluate(ctx, rest, g)
 	return g.response(ctx)
+}
+
+// evaluateHere evaluates the part of a job that a plan leaves to the querier.
+func (q *Querier) evaluateHere(ctx context.Context, job *query.Job, plan *Plan) *merger {
+	g := &merger{ctx: ctx, q: &job.Request}
+	q.evaluate(ctx, q.open(ctx, job, plan), g)
+	if job.Recent && job.Late != nil {
+		g.late = query.MergeTimes(executor.LateInRecentData(ctx, &job.Request, plan.Local),
+			executor.LateInRecentBlocks(ctx, &job.Request, q.blocks))
+	}
+	return g
+}
+
+// leavesTheSame reports whether two plans are known to leave the same part of a job to the querier. They do not if the
+// rings change while the job waits. For example, a querier that knows no replica yet reads the recent blocks itself,
+// and the replicas of its next plan count these blocks too.
+func leavesTheSame(a, b *Plan) bool {
+	return a.countsRecentBlocks() == b.countsRecentBlocks() && len(a.Local) == 0 && len(b.Local) == 0
 }
 
 // Busy reports whether a job runs or has just ended. Clients usually send the next one at once.
@@ -111,7 +130,7 @@ func (q *Querier) Busy() bool { return q.slots.usedWithin(250 * time.Millisecond
 // replica reads them. Whole traces in boundary blocks are evaluated with the recent blocks.
 func (q *Querier) open(ctx context.Context, job *query.Job, plan *Plan) *executor.Query {
 	local := executor.NewQuery(&job.Request, q.blocks, plan.Local)
-	readsRecent := job.Recent && !slices.ContainsFunc(plan.Replicas, func(r Replica) bool { return r.countsRecentBlocks() })
+	readsRecent := job.Recent && !plan.countsRecentBlocks()
 	if readsRecent && len(job.Blocks) == 0 { // other jobs read the old blocks
 		local.OpenRecent(ctx, dedup.UseAll)
 	} else if readsRecent {
@@ -178,7 +197,7 @@ type merger struct {
 	gaps []gap.Gap
 	errs []error
 	own  []string      // the blocks that replicas have evaluated
-	late []query.Times // that the querier has found itself; only RunJob uses it
+	late []query.Times // that the querier has found itself
 }
 
 // add merges a response.

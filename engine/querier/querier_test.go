@@ -314,6 +314,47 @@ func TestRecentBlocksAreReadHere(t *testing.T) {
 	}
 }
 
+// The rings change while a job waits. The recent block has 5 spans, of which replicas may have copies.
+func TestTheLastPlanDecidesWhatIsReadHere(t *testing.T) {
+	req := metrics.Request{Query: `{ } | count_over_time()`, Start: 1, End: 20e9, Instant: true}
+	prepared, err := metrics.Prepare(req)
+	if err != nil {
+		t.Fatal(err)
+	}
+	counts := replicaOf("with the block")
+	counts.ReadsRecentBlocks = true
+	kinds := map[string]Plan{
+		"no replica": {}, "a remote replica": {Replicas: []Replica{counts}},
+		"a local replica":                {Local: []columnar.Source{spans(t, 3)}},
+		"a local replica with new spans": {Local: []columnar.Source{spans(t, 7)}},
+	}
+	for from, first := range kinds {
+		for to, last := range kinds {
+			synctest.Test(t, func(t *testing.T) {
+				first.Missing, first.Settling = []string{"a replica is starting"}, true
+				plans := []Plan{first, last}
+				c := &cluster{sources: map[string]columnar.Source{"b1": spans(t, 5), counts.Addr: spans(t, 5)}}
+				c.plan = func(Excluded) (next Plan) {
+					next, plans = plans[0], plans[1:]
+					return next
+				}
+				job := &query.Job{Request: query.Request{Metrics: &req, RecentBlocks: []string{"b1"}}, Recent: true}
+				a, err := c.querier().RunJob(t.Context(), job)
+				if err != nil || len(a.Missing) != 0 {
+					t.Fatalf("from %s to %s: got %+v and the error %v, want a complete result", from, to, a, err)
+				}
+				want := 5.0
+				if strings.Contains(to, "new spans") {
+					want = 7
+				}
+				if s := querytest.Series(t, prepared, a.Metrics); len(s) != 1 || s[0].Values[0] != want {
+					t.Errorf("from %s to %s: got %+v, want %v spans", from, to, s, want)
+				}
+			})
+		}
+	}
+}
+
 func TestNoReplicasAndNoBlocks(t *testing.T) {
 	id := trace.ID{1}
 	for _, q := range []query.Request{searchRequest(), {TraceID: &id}, {Metrics: &metrics.Request{Query: "{} | rate()", Start: 1, End: 2}}, {Tags: &tags.Request{}}, {TagValues: &tags.ValuesRequest{}}} {

@@ -8,7 +8,6 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"google.golang.org/grpc/codes"
@@ -44,12 +43,13 @@ func mayAwaitCopies(ctx context.Context, excluded Excluded, waited time.Duration
 // changePauses separate the attempts within changeWait.
 var changePauses = backoff.Policy{First: 100 * time.Millisecond, Max: 800 * time.Millisecond}
 
-// queryReplicas queries the replicas of a plan and adds their responses to g. A request that counts each span once is planned
-// again without the replicas that failed or that could not confirm to have every span.
-func (q *Querier) queryReplicas(ctx context.Context, plan Plan, g *merger) {
+// queryReplicas queries the replicas of a plan and adds their responses to g. A request that counts each span once is
+// planned again without the replicas that failed or that could not confirm to have every span. It returns the plan of
+// the responses, or nil if the first round has sufficed.
+func (q *Querier) queryReplicas(ctx context.Context, plan Plan, g *merger) (last *Plan) {
 	excluded, pauses, began := Excluded{}, 0, time.Now()
 	slow := q.laggards.slow(began)
-	for {
+	for ; ; last = &plan {
 		mayAbandon := time.Since(began) < min(changeWait, cmp.Or(q.cfg.MaxWait, changeWait))/2
 		r := q.round(ctx, plan, excluded, slow, g.q, mayAbandon)
 		q.declines.note(g.q.Tenant, r.excluded, time.Now())
@@ -91,7 +91,7 @@ func (q *Querier) queryReplicas(ctx context.Context, plan Plan, g *merger) {
 					g.miss(nil, x.Err)
 				}
 			}
-			return
+			return last
 		}
 		// Each round evaluates the query again, which takes time from the copying. The next one notices the end of ctx.
 		_ = clock.Sleep(ctx, max(changePauses.Delay(pauses), waited/6))
@@ -182,7 +182,7 @@ func (r *round) queryAll(ctx context.Context, replicas []Replica, selected func(
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	c := &calls{pending: map[int]ReplicaKey{}, cancels: map[int]context.CancelCauseFunc{}, cancelAll: cancel}
-	c.ended, c.suspected = make(chan int), make(chan int, len(replicas))
+	c.ended, c.suspected = make(chan int), make(chan suspicion)
 	began, timings := time.Now(), make([]timing, len(replicas))
 	for i, to := range replicas {
 		if !selected(i) {
@@ -192,7 +192,7 @@ func (r *round) queryAll(ctx context.Context, replicas []Replica, selected func(
 		call, stop := context.WithCancelCause(ctx)
 		c.pending[i], c.cancels[i] = to.key(), stop
 		if r.slow != nil {
-			call = peer.OnSuspicion(call, sync.OnceFunc(func() { c.suspected <- i }))
+			call = c.watch(call, i)
 		}
 		go func(ctx context.Context) {
 			defer func() { c.ended <- i }()
@@ -219,8 +219,8 @@ func (r *round) queryAll(ctx context.Context, replicas []Replica, selected func(
 					x.declined = newDecline(to.View, response.Declined)
 				}
 				r.exclude(to, x)
-				if x.declined != nil && r.q.CountOnce() && len(r.earlier) == 0 {
-					cancel(errDeclinedElsewhere)
+				if x.declined != nil {
+					r.endAfterDecline(cancel)
 				}
 			}
 			if unconfirmed && why.Code == gap.OtherView && r.mayAbandon {
@@ -260,7 +260,8 @@ func (g *merger) addAll(other *merger) {
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.gaps, g.errs, g.own = append(g.gaps, other.gaps...), append(g.errs, other.errs...), other.own
+	g.gaps, g.errs = append(g.gaps, other.gaps...), append(g.errs, other.errs...)
+	g.own, g.late = append(g.own, other.own...), query.MergeTimes(g.late, other.late)
 }
 
 // queryReplica queries one replica for its part of a request.
