@@ -12,7 +12,8 @@
 //     adds late spans to pins.
 //
 // An [Owner] decides which jobs this worker runs, based on the ring of workers. Two
-// workers may briefly own the same job: catalog.Visible hides the duplicate output.
+// workers may briefly own the same job: catalog.Visible hides the duplicate output. A worker that is behind offers
+// its jobs to the idle workers of its [Team]; see share.go.
 //
 // All state is in the bucket. A worker may be killed at any moment and restarted
 // here or elsewhere.

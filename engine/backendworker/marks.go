@@ -204,7 +204,7 @@ func (w *Worker) rewriteAll(ctx context.Context, tenantID string, marks *tracema
 			continue
 		}
 		job := compactor.RewriteJob(now, all, visible[at], rules)
-		if !w.reserve(&job, now, false) { // a merge of its window is running, or has failed lately
+		if !w.reserve(&job, now) { // a merge reads the block, or a merge of its window has failed lately
 			continue
 		}
 		began := time.Now()

@@ -34,22 +34,22 @@ func (w *Worker) mergeLoop(ctx context.Context) {
 	var small errgroup.Group
 	small.SetLimit(smallMerges)
 	for ctx.Err() == nil {
-		w.mu.Lock()
-		changed := w.changed
-		w.mu.Unlock()
+		changed := w.nextChange()
 		switch job, ok := w.next(); {
 		case !ok:
 			select {
 			case <-ctx.Done():
 			case <-changed:
+			case o := <-w.offers:
+				w.occupy(func() { o.ended <- w.runOffered(ctx, o) })
 			}
-		case job.IsSmall():
+		case w.isSmall(&job):
 			small.Go(func() error {
-				w.run(ctx, job)
+				w.runOwn(ctx, job)
 				return nil
 			})
 		default:
-			w.run(ctx, job)
+			w.occupy(func() { w.runOwn(ctx, job) })
 		}
 	}
 	_ = small.Wait() // run logs the errors
@@ -66,22 +66,33 @@ func (w *Worker) MergeOne(ctx context.Context) bool {
 	w.mu.Unlock()
 	job, ok := w.next()
 	if ok {
-		w.run(ctx, job)
+		w.runOwn(ctx, job)
 	}
 	return ok
 }
 
-// run runs a job that is reserved.
-func (w *Worker) run(ctx context.Context, job compactor.Job) {
+// runOwn runs a reserved job that this worker owns.
+func (w *Worker) runOwn(ctx context.Context, job compactor.Job) {
+	_ = w.run(ctx, job, func() bool { return w.owner.Owns(job.Hash()) }) // run logs the error
+}
+
+// run runs a job that is reserved. It uploads the output only if wanted returns true by then.
+func (w *Worker) run(ctx context.Context, job compactor.Job, wanted func() bool) error {
 	start := time.Now()
 	w.lastMerge.Store(&start)
-	m, err := w.merge(ctx, job)
+	m, err := w.merge(ctx, job, wanted)
 	w.finish(ctx, job, m, err, time.Since(start))
+	return err
 }
 
 // next selects a job, alternating between tenants, and reserves it. A tenant without jobs is not planned again until
 // its next scan. Otherwise each merge would cost a plan for every tenant.
 func (w *Worker) next() (compactor.Job, bool) {
+	return w.nextOf(func(*compactor.Job) bool { return true })
+}
+
+// nextOf is next for the jobs that suit the caller.
+func (w *Worker) nextOf(suits func(*compactor.Job) bool) (compactor.Job, bool) {
 	w.mu.Lock()
 	tenants, last := slices.Clone(w.unplanned), w.last
 	w.mu.Unlock()
@@ -98,8 +109,7 @@ func (w *Worker) next() (compactor.Job, bool) {
 			w.setPlanned(t, scanned)
 		}
 		for _, j := range jobs {
-			// Settling reads the other blocks of its window too, so it runs alone.
-			if w.reserve(&j, now, w.cfg.Merges > 1 && j.Settling == nil) {
+			if suits(&j) && w.reserve(&j, now) {
 				return j, true
 			}
 		}
@@ -160,8 +170,8 @@ func (w *Worker) outstanding(tenantID string, now time.Time) float64 {
 var errObsolete = errors.New("merge is no longer needed")
 
 // merge runs a job.
-func (w *Worker) merge(ctx context.Context, job compactor.Job) (*block.Meta, error) {
-	return w.replace(ctx, job, func() bool { return w.owner.Owns(job.Hash()) }, func(dir string) (*block.Meta, error) {
+func (w *Worker) merge(ctx context.Context, job compactor.Job, wanted func() bool) (*block.Meta, error) {
+	return w.replace(ctx, job, wanted, func(dir string) (*block.Meta, error) {
 		if job.Settling != nil {
 			return w.settle(ctx, job, dir)
 		}
@@ -212,7 +222,6 @@ func (w *Worker) finish(ctx context.Context, job compactor.Job, m *block.Meta, e
 	defer w.mu.Unlock()
 	hash := job.Hash()
 	w.release(&job)
-	w.wakeMerges() // the next job of its window has the same hash
 	log := w.log.With("tenant", job.Tenant, "job", job.String())
 	if m != nil {
 		w.m.countMerge(&job, m)
@@ -250,14 +259,16 @@ func (w *Worker) finish(ctx context.Context, job compactor.Job, m *block.Meta, e
 		b = new(failedJob)
 		w.failed[hash] = b
 	}
-	wait := backoff.Policy{First: minBackoff, Max: maxBackoff}.Delay(b.failures)
-	if !diskspace.IsFull(err) { // the job is not the cause, and a deletion may wait for it
-		b.failures++
+	now := w.cfg.Now()
+	if !now.Before(b.until) { // jobs of a window that ran at the same time are one attempt
+		b.until = now.Add(backoff.Policy{First: minBackoff, Max: maxBackoff}.Delay(b.failures))
+		if !diskspace.IsFull(err) { // the job is not the cause, and a deletion may wait for it
+			b.failures++
+		}
 	}
-	b.until = w.cfg.Now().Add(wait)
 	if errors.Is(err, bucket.ErrNotFound) {
 		log.Info("input of a merge no longer exists", "err", err)
 		return
 	}
-	log.Warn("merge failed, retrying", "err", err, "retry_in", wait)
+	log.Warn("merge failed, retrying", "err", err, "retry_in", b.until.Sub(now).Round(time.Second))
 }

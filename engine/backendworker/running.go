@@ -8,45 +8,54 @@ import (
 	"github.com/ringctl/ringctl/engine/compactor"
 )
 
-// runningJob is a job in progress.
+// runningJob is a job in progress, on this worker or on a worker that helps it.
 type runningJob struct {
-	inputs []*block.Meta
-	shares bool // it lets other jobs with its hash run
+	inputs []block.ID
+	reads  []block.ID // the inputs, and the neighbours with which settling compares them
+}
+
+func newRunningJob(j *compactor.Job) runningJob {
+	r := runningJob{inputs: idsOf(j.Inputs), reads: idsOf(j.Inputs)}
+	if j.Settling != nil {
+		r.reads = append(r.reads, idsOf(j.Settling.Neighbours())...)
+	}
+	return r
+}
+
+func idsOf(blocks []*block.Meta) (ids []block.ID) {
+	for _, m := range blocks {
+		ids = append(ids, m.ID)
+	}
+	return ids
+}
+
+// disturbs reports whether a job replaces a block that another job reads.
+func (r runningJob) disturbs(other runningJob) bool {
+	return slices.ContainsFunc(r.inputs, func(id block.ID) bool { return slices.Contains(other.reads, id) })
 }
 
 // reserve registers a job, unless it must wait for a job in progress or after a failure.
 //
-// The jobs with one hash merge the blocks of one window and level. Each plan puts a block into at most one of them, but
-// a later plan can divide the blocks differently, and of two outputs with a common input one would be discarded. So
-// jobs with the same hash run at once only if they have no input in common, and only if all of them allow it by shares.
-// Each such job then does what it would do alone, because a plain merge reads nothing but its inputs.
-func (w *Worker) reserve(j *compactor.Job, now time.Time, shares bool) bool {
+// The jobs of one plan do not disturb each other, but a later plan can divide the blocks differently. Of two outputs
+// with a common input, one would be discarded. A block that was settled against a replaced neighbour would have to be
+// settled again. Jobs that do not disturb each other do what they would do in turn.
+func (w *Worker) reserve(j *compactor.Job, now time.Time) bool {
+	r := newRunningJob(j)
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	h := j.Hash()
-	if b := w.failed[h]; b != nil && now.Before(b.until) {
+	if b := w.failed[j.Hash()]; b != nil && now.Before(b.until) {
 		return false
 	}
-	for _, other := range w.running[h] {
-		if !shares || !other.shares || other.hasInputOf(j) {
-			return false
-		}
+	if slices.ContainsFunc(w.running, func(other runningJob) bool { return r.disturbs(other) || other.disturbs(r) }) {
+		return false
 	}
-	w.running[h], w.last = append(w.running[h], runningJob{j.Inputs, shares}), j.Tenant
+	w.running, w.last = append(w.running, r), j.Tenant
 	return true
 }
 
-// release ends the reservation of a job. The caller holds mu.
+// release ends the reservation of a job, and wakes the loops that may have waited for it. The caller holds mu.
 func (w *Worker) release(j *compactor.Job) {
-	h := j.Hash()
-	w.running[h] = slices.DeleteFunc(w.running[h], func(r runningJob) bool { return r.hasInputOf(j) })
-	if len(w.running[h]) == 0 {
-		delete(w.running, h)
-	}
-}
-
-func (r runningJob) hasInputOf(j *compactor.Job) bool {
-	return slices.ContainsFunc(r.inputs, func(own *block.Meta) bool {
-		return slices.ContainsFunc(j.Inputs, func(m *block.Meta) bool { return m.ID == own.ID })
-	})
+	inputs := idsOf(j.Inputs)
+	w.running = slices.DeleteFunc(w.running, func(r runningJob) bool { return slices.Equal(r.inputs, inputs) })
+	w.wakeMerges()
 }

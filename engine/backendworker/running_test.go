@@ -2,6 +2,7 @@ package backendworker
 
 import (
 	"context"
+	"errors"
 	"path"
 	"sync"
 	"sync/atomic"
@@ -22,7 +23,7 @@ func TestSeveralMergesShareOneWindow(t *testing.T) {
 			s.reader = s.catalog()
 			s.wait(10 * time.Minute)
 			w := s.worker()
-			w.cfg.Merges = merges
+			w.cfg.Merges, w.isSmall = merges, func(*compactor.Job) bool { return false }
 			if err := w.Maintain(t.Context()); err != nil {
 				t.Fatal(err)
 			}
@@ -57,7 +58,7 @@ func TestSeveralMergesShareOneWindow(t *testing.T) {
 	}
 }
 
-func TestOnlyPlainMergesWithoutACommonInputRunAtOnce(t *testing.T) {
+func TestJobsRunAtOnceUnlessOneReplacesWhatTheOtherReads(t *testing.T) {
 	job := func(ids ...block.ID) *compactor.Job {
 		j := &compactor.Job{Tenant: "t"}
 		for _, id := range ids {
@@ -65,24 +66,51 @@ func TestOnlyPlainMergesWithoutACommonInputRunAtOnce(t *testing.T) {
 		}
 		return j
 	}
+	// Two blocks of different hours overlap, so the first is settled against the second.
+	hour := launch.Add(-5 * time.Hour).Truncate(time.Hour)
+	start := hour.Add(-time.Minute)
+	neighbours := []*block.Meta{
+		{Tenant: "t", ID: "a", Level: 1, Spans: 1, Start: start, End: hour.Add(-time.Second), Created: launch},
+		{Tenant: "t", ID: "n", Level: 1, Spans: 1, Start: start, End: hour.Add(time.Minute), Created: hour},
+	}
+	settling := compactor.PlanSettling(launch, neighbours, compactor.Config{SettleWindow: time.Minute})
+	if len(settling) != 1 || settling[0].Inputs[0].ID != "a" {
+		t.Fatalf("got the jobs %v, want one that settles a", settling)
+	}
 	for _, tc := range []struct {
-		name                            string
-		second                          *compactor.Job
-		firstShares, secondShares, want bool
+		name          string
+		first, second *compactor.Job
+		want          bool
 	}{
-		{"other inputs", job("c", "d"), true, true, true},
-		{"a common input", job("c", "b"), true, true, false},
-		{"the first runs alone", job("c", "d"), false, true, false},
-		{"the second runs alone", job("c", "d"), true, false, false},
+		{"other inputs", job("a", "b"), job("c", "d"), true},
+		{"a common input", job("a", "b"), job("c", "b"), false},
+		{"settling and other blocks", &settling[0], job("c", "d"), true},
+		{"the second replaces a neighbour", &settling[0], job("c", "n"), false},
+		{"the first replaces a neighbour", job("c", "n"), &settling[0], false},
 	} {
-		w, first := newSimulation(t, 0).worker(), job("a", "b")
-		w.reserve(first, launch, tc.firstShares)
-		if got := w.reserve(tc.second, launch, tc.secondShares); got != tc.want {
+		w := newSimulation(t, 0).worker()
+		w.reserve(tc.first, launch)
+		if got := w.reserve(tc.second, launch); got != tc.want {
 			t.Errorf("%s: got the reservation %v, want %v", tc.name, got, tc.want)
 		}
-		w.release(first)
-		if got := w.reserve(tc.second, launch, tc.secondShares); got == tc.want {
+		w.release(tc.first)
+		if got := w.reserve(tc.second, launch); got == tc.want {
 			t.Errorf("%s: after the first job, got the reservation %v, want %v", tc.name, got, !tc.want)
 		}
+	}
+}
+
+func TestJobsThatFailTogetherAreOneAttempt(t *testing.T) {
+	s := newSimulation(t, 0)
+	s.reader = s.catalog()
+	w, job := s.worker(), compactor.Job{Tenant: "t", Inputs: []*block.Meta{{ID: "a"}, {ID: "b"}}}
+	for _, want := range []time.Duration{time.Minute, 2 * time.Minute, 4 * time.Minute} {
+		for range smallMerges {
+			w.finish(t.Context(), job, nil, errors.New("access denied"), 0)
+		}
+		if got := w.failed[job.Hash()].until.Sub(w.cfg.Now()); got != want {
+			t.Fatalf("got the next attempt in %v, want it in %v", got, want)
+		}
+		s.wait(want)
 	}
 }

@@ -43,6 +43,9 @@ type Config struct {
 	// Merges is the number of concurrent merges, apart from a few small ones. They may belong to one window.
 	// Default 1.
 	Merges int
+	// Team lets this worker give jobs to other workers while it is behind. Nil: it runs all its jobs itself.
+	// Not for use outside this module.
+	Team Team
 	// Compaction configures all tenants.
 	Compaction compactor.Config
 	// Tenant returns the configuration of one tenant, based on that of all, and whether
@@ -97,15 +100,19 @@ type Worker struct {
 
 	mu         sync.Mutex // guards all below; not held during bucket operations
 	blocks     map[string]*catalog.TenantBlocks
-	running    map[uint32][]runningJob // by hash
-	failed     map[uint32]*failedJob   // jobs that failed, by hash
-	unreadable map[block.ID]time.Time  // blocks that a merge could not read or hold, until they are tried again
-	evicted    map[block.ID]bool       // blocks that are about to be removed to free space
+	running    []runningJob
+	occupied   int                    // merge loops that run a large job
+	failed     map[uint32]*failedJob  // jobs that failed, by hash
+	unreadable map[block.ID]time.Time // blocks that a merge could not read or hold, until they are tried again
+	evicted    map[block.ID]bool      // blocks that are about to be removed to free space
 	evictions  chan struct{}
 	cutShort   map[string]earlyRemoval // by tenant
 	unplanned  []string                // sorted tenants that may have a job; see [Worker.next]
 	last       string                  // tenant of the last merge
 	changed    chan struct{}           // closed and replaced after each scan and job
+
+	offers  chan offer                // idle merge loops receive from it
+	isSmall func(*compactor.Job) bool // tests replace it
 
 	tracesMu sync.Mutex
 	traces   map[string][]traceGroup // by tenant, once its index was read
@@ -148,12 +155,12 @@ type failedJob struct {
 func New(cfg Config, b bucket.Bucket, owner Owner, log *slog.Logger, reg prometheus.Registerer) (*Worker, error) {
 	cfg.setDefaults()
 	w := &Worker{cfg: cfg, b: b, owner: owner, log: log, blocks: map[string]*catalog.TenantBlocks{},
-		running: map[uint32][]runningJob{}, failed: map[uint32]*failedJob{}, unreadable: map[block.ID]time.Time{},
+		offers: make(chan offer), failed: map[uint32]*failedJob{}, unreadable: map[block.ID]time.Time{},
 		changed: make(chan struct{}), scanner: catalog.NewScanner(b), owned: map[string]*ownedTenant{},
 		traces: map[string][]traceGroup{}, dirty: map[string]map[block.ID]bool{}}
 	w.id, w.cutShort, w.evictions = uuid.NewString(), map[string]earlyRemoval{}, make(chan struct{}, 1)
 	w.space.spared = map[block.ID]time.Time{}
-	w.minSummarized = minSummarized
+	w.minSummarized, w.isSmall = minSummarized, (*compactor.Job).IsSmall
 	w.announcements = catalog.NewAnnouncements(w.scanner)
 	var err error
 	if w.m, err = newMetrics(reg); err != nil {
@@ -193,6 +200,9 @@ func (w *Worker) Run(ctx context.Context) error {
 	var wg sync.WaitGroup
 	for range w.cfg.Merges {
 		wg.Go(func() { w.mergeLoop(ctx) })
+	}
+	if w.cfg.Team != nil {
+		wg.Go(func() { w.shareLoop(ctx) })
 	}
 	wg.Go(func() { w.traceLoop(ctx) })
 	wg.Go(func() { w.summaryLoop(ctx) })
@@ -265,6 +275,13 @@ func (w *Worker) scanTenants(ctx context.Context, tenants ...string) map[string]
 func (w *Worker) wakeMerges() {
 	close(w.changed)
 	w.changed = make(chan struct{})
+}
+
+// nextChange returns a channel that the next call of wakeMerges closes.
+func (w *Worker) nextChange() <-chan struct{} {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.changed
 }
 
 // tenants returns the tenants of the last scan, sorted.

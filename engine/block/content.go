@@ -86,10 +86,27 @@ func (w *Writer) sealContent(out *output, c *Columns, rows int) error {
 // replicatedShare is the share of copies, 1 in so many rows, from which the inputs of a merge count as replicated.
 const replicatedShare = 16
 
-// mergeContent keeps the content column in the first merge of replicated spans, whose other copies may still be in
-// other blocks. Other merges drop it and save its 4 bytes per span.
+// keepsContent reports whether the output gets the content column, given the rows of its first stripe.
+//
+// Replicated spans at the borders of a block have copies in the next block until both are settled. These few spans lie
+// in all row groups, so without the column, a count would decode the whole block to compare them. Other merges drop
+// the column and save its 4 bytes per span.
+func (m *merger) keepsContent(rows int) bool {
+	if m.out.meta.Level == 1 {
+		return m.o.Replicated || m.copies*replicatedShare > rows
+	}
+	return m.o.Unsettled && slices.ContainsFunc(m.inputs, func(in *mergeInput) bool {
+		if in.b.meta.Level == 0 || len(in.b.segments) == 0 { // new blocks have the column even without replication
+			return false
+		}
+		_, stored := in.b.newSegment(0).contentLeaf()
+		return stored
+	})
+}
+
+// mergeContent writes the content column of a stripe, if the output has one.
 func (m *merger) mergeContent(rows int) error {
-	if len(m.out.meta.Groups) == 0 && m.out.meta.Level == 1 && m.copies*replicatedShare > rows {
+	if len(m.out.meta.Groups) == 0 && m.keepsContent(rows) {
 		m.contentLeaf = m.out.pq.AddLeaf(contentColumn)
 	}
 	if m.contentLeaf == 0 {

@@ -33,6 +33,10 @@ type MergeOptions struct {
 	StripeBytes int64
 	// TraceMemory limits the bytes that one trace may take, see [TraceSizeError]; 0 is unlimited.
 	TraceMemory int64
+	// Unsettled says that the output may share spans with other blocks. It then keeps the hashes of replicated spans.
+	Unsettled bool
+	// Replicated says that the caller has left out inputs with only copies, so the merge itself may find no copy.
+	Replicated bool
 }
 
 // Merge merges blocks of one tenant into a block in the new local folder dir. On

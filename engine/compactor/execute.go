@@ -29,6 +29,13 @@ func stripeBytes(memoryLimit int64) int64 {
 // Merge writes the output of a job to the folder
 // dir/<tenant>/<id> and uploads nothing. It removes its copies of the inputs. The output may not survive a crash.
 func Merge(ctx context.Context, b bucket.Bucket, tenantID string, job Job, dir string) (m *block.Meta, err error) {
+	return mergeJob(ctx, b, tenantID, job, dir, false)
+}
+
+// mergeJob is [Merge] with the option Replicated of [block.MergeOptions].
+func mergeJob(
+	ctx context.Context, b bucket.Bucket, tenantID string, job Job, dir string, replicated bool,
+) (m *block.Meta, err error) {
 	defer func() {
 		if err != nil {
 			err = fmt.Errorf("merge blocks of tenant %s: %w", tenantID, err)
@@ -40,15 +47,19 @@ func Merge(ctx context.Context, b bucket.Bucket, tenantID string, job Job, dir s
 	if err != nil {
 		return nil, err
 	}
-	if m, err = mergeOpen(ctx, tenantID, inputs, dir); err != nil {
+	m, err = mergeOpen(ctx, tenantID, inputs, dir, block.MergeOptions{Unsettled: true, Replicated: replicated})
+	if err != nil {
 		return nil, err
 	}
 	m.Replaces = job.Replaces
 	return m, nil
 }
 
-// mergeOpen merges open blocks into a new one in the folder dir/<tenant>/<id>.
-func mergeOpen(ctx context.Context, tenantID string, inputs []*block.Block, dir string) (_ *block.Meta, err error) {
+// mergeOpen merges open blocks into a new one in the folder dir/<tenant>/<id>. It adds the
+// block's names and the limits of this process to the options.
+func mergeOpen(
+	ctx context.Context, tenantID string, inputs []*block.Block, dir string, options block.MergeOptions,
+) (_ *block.Meta, err error) {
 	id, err := block.NewID()
 	if err != nil {
 		return nil, err
@@ -59,7 +70,7 @@ func mergeOpen(ctx context.Context, tenantID string, inputs []*block.Block, dir 
 	}
 	defer func() { err = errors.Join(err, w.Close()) }()
 	limit := debug.SetMemoryLimit(-1)
-	options := block.MergeOptions{Tenant: tenantID, ID: id, StripeBytes: stripeBytes(limit)}
+	options.Tenant, options.ID, options.StripeBytes = tenantID, id, stripeBytes(limit)
 	if len(inputs) > 1 { // the conversion of one block has no smaller alternative
 		options.TraceMemory = limit / 2
 	}

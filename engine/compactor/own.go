@@ -39,7 +39,7 @@ func MergeWithOwn(
 	if needed, err := withMoreSpans(ctx, b, root, own, others); err == nil { // otherwise the merge meets the cause too
 		part.Inputs = slices.Concat(own, needed)
 	}
-	m, err := Merge(ctx, b, job.Tenant, part, dir)
+	m, err := mergeJob(ctx, b, job.Tenant, part, dir, len(part.Inputs) < len(job.Inputs))
 	if _, damaged := errors.AsType[*block.CorruptError](err); damaged { // the bucket may have a sound copy
 		return Merge(ctx, b, job.Tenant, job, dir)
 	} else if err != nil {

@@ -42,6 +42,9 @@ type Config struct {
 	// SettleWindow is the time after the end of a window, and after the last arrival in it, from which its blocks are
 	// settled; see [PlanSettling]. With 0 they never are.
 	SettleWindow time.Duration
+	// Recent is the time after their last arrival for which replicas count the spans of blocks. Large merged blocks
+	// are not merged again in that time. With 0 they are.
+	Recent time.Duration
 	// MaxJobs limits the jobs of one plan. Default 256.
 	MaxJobs int
 	// Retention limits the age of spans; 0 means no limit.
@@ -134,7 +137,7 @@ type Job struct {
 }
 
 // Hash returns the job's position in the ring of workers. Jobs of the same tenant,
-// window and level have the same hash, so that one worker runs them all: two
+// window and level have the same hash, so that one worker hands them all out: two
 // workers with different views of the bucket do not put the same block into
 // different jobs.
 func (j *Job) Hash() uint32 {
@@ -192,7 +195,9 @@ func Plan(now time.Time, all []*block.Meta, cfg Config) []Job {
 	groups := map[group][]*block.Meta{}
 	for _, m := range catalog.Visible(all) {
 		if g, ok := groupOf(now, m, &cfg); ok && !cfg.Exclude[m.ID] && !isExpired(now, m, &cfg) {
-			groups[g] = append(groups[g], m)
+			if until := cfg.restsUntil(m); !now.Before(until) {
+				groups[g] = append(groups[g], m)
+			}
 		}
 	}
 	order := slices.SortedFunc(maps.Keys(groups), func(a, b group) int {
@@ -211,6 +216,21 @@ func Plan(now time.Time, all []*block.Meta, cfg Config) []Job {
 		}
 	}
 	return jobs
+}
+
+// largeMerged is the number of spans above which a merged block is large. It is the usual size of a full new block.
+const largeMerged = 1 << 17
+
+// restsUntil returns the time before which a block is not merged; the zero time for most blocks.
+//
+// A replica counts a recent block from its own copies of the inputs. If it has dropped one of these, it reads the whole
+// block, although it counts only its share. Merging ever newer spans into a block would keep up to an hour of spans
+// recent in that way, and each replica that stands in for another would have to read them all at once.
+func (c *Config) restsUntil(m *block.Meta) time.Time {
+	if c.Recent <= 0 || m.Level == 0 || m.Spans <= largeMerged {
+		return time.Time{}
+	}
+	return arrival(m).Add(c.Recent)
 }
 
 // groupOf returns the group of a block. It returns false for the window that is
@@ -272,12 +292,14 @@ func selectInputs(now time.Time, g group, blocks []*block.Meta, cfg *Config) (ou
 	})
 	for len(left) >= min(cfg.MinInputs, g.minInputs(cfg)) && len(out) < cfg.MaxJobs {
 		job := Job{Inputs: fillJob(left, cfg, maxHeld)}
-		left = slices.DeleteFunc(left, func(m *block.Meta) bool { return slices.Contains(job.Inputs, m) })
+		isInput := func(m *block.Meta) bool { return slices.Contains(job.Inputs, m) }
 		if ready(now, g, job.Inputs, cfg) {
-			job.Inputs = withoutSeparated(job.Inputs, left)
+			job.Inputs = withoutSeparated(job.Inputs, slices.DeleteFunc(slices.Clone(left), isInput))
 			slices.SortFunc(job.Inputs, byStart)
 			out = append(out, job.Inputs)
 		}
+		// The next job is the one that a plan after this job would start with, so both can run at once.
+		left = slices.DeleteFunc(left, isInput)
 	}
 	return out
 }
@@ -355,7 +377,9 @@ func ready(now time.Time, g group, inputs []*block.Meta, cfg *Config) bool {
 	if (&Job{Inputs: inputs}).IsSmall() {
 		settle = max(settle, cfg.SettleSmall)
 	}
-	return !slices.ContainsFunc(inputs, func(m *block.Meta) bool { return now.Sub(m.Created) < settle })
+	return !slices.ContainsFunc(inputs, func(m *block.Meta) bool {
+		return now.Sub(m.Created) < settle || now.Sub(cfg.restsUntil(m)) < settle
+	})
 }
 
 // countReferences counts how often each id occurs, as a block or in Replaces.

@@ -41,7 +41,8 @@ func Settle(ctx context.Context, b, reads bucket.Bucket, job Job, dir string) (m
 			return nil, err
 		}
 	}
-	if m, err = mergeOpen(ctx, job.Tenant, inputs, dir); err != nil {
+	m, err = mergeOpen(ctx, job.Tenant, inputs, dir, block.MergeOptions{})
+	if err != nil {
 		return nil, err
 	}
 	m.Replaces, m.Settled = job.Replaces, true

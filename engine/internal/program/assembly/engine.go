@@ -356,6 +356,7 @@ func (e *Engine) openPages() error {
 	}
 	e.services = append(e.services, newGRPCService(signs.nodeListener(), nodes),
 		newHTTPService("http server", e.http, e.checkHosts(signs.atQueryPort(e.apiHandler())), e.log))
+	e.serveMerges(nodes.Server)
 	if e.receiver != nil {
 		e.services = append(e.services, service{"receiver", e.receive})
 	}

@@ -47,6 +47,15 @@ func settledAfter(c *config.Config) time.Duration {
 	return recentFor(c) + query.MaxWait + clockSkew
 }
 
+// mergedAgainAfter returns how long large merged blocks wait for their next merge, see [compactor.Config]. A single
+// process reads each block once, however large it is.
+func mergedAgainAfter(c *config.Config) time.Duration {
+	if !c.Clustered() && !c.UsesKafka() {
+		return 0
+	}
+	return min(recentFor(c), settledAfter(c))
+}
+
 // ownFor returns how long replicas keep the blocks that they have uploaded. With Kafka, block-builders upload them.
 func ownFor(c *config.Config) time.Duration {
 	if c.UsesKafka() {

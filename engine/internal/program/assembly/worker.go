@@ -65,6 +65,7 @@ func (e *Engine) openWorker() error {
 	kept.workers = retention.NewWorkers(e.bucket, e.cfg.Instance.ID, dir)
 	w, err := backendworker.New(backendworker.Config{
 		Dir: scratch, Every: c.Every, Poll: e.cfg.Storage.Trace.Poll, Merges: e.cfg.Worker.Merges,
+		Team:       workerTeam{instance, e.peers},
 		Compaction: compactionRules(&e.cfg),
 		Tenant:     kept.compaction,
 		Reads:      e.blockReads, Announced: e.blockReads != nil,
@@ -109,7 +110,7 @@ func compactionRules(cfg *config.Config) compactor.Config {
 	return compactor.Config{
 		Window: c.Window, MaxInputs: c.MaxInputs, MaxSpans: c.MaxSpans, Settle: c.Settle, Retention: c.BlockRetention, Delay: c.KeepCompacted,
 		ConvertTempo: c.ConvertTempo, KeepConverted: !cfg.Worker.MigrationFinished, KeepExpiredTempo: !config.RetentionChosen(cfg),
-		SettleSmall: config.SettleSmall(cfg), SettleWindow: settledAfter(cfg),
+		SettleSmall: config.SettleSmall(cfg), SettleWindow: settledAfter(cfg), Recent: mergedAgainAfter(cfg),
 	}
 }
 
