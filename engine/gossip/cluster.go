@@ -39,6 +39,7 @@ type Cluster struct {
 	transport *transport
 	ml        *memberlist.Memberlist
 	roster    *roster
+	lost      lostMembers
 	kin       *kin
 	queue     *queue
 	watch     *watchers
@@ -101,6 +102,9 @@ func open(cfg Config, codecs []Codec, logger *slog.Logger, reg prometheus.Regist
 		c.queue.patient.Store(c.mayBePatient())
 		if n.Name != name {
 			c.kin.addMember(n.Meta.Storage)
+		}
+		if n.State != NodeAlive && n.Name != name && n.Meta.Instance != "" && cfg.RejoinInterval > 0 {
+			c.lost.add(n)
 		}
 		select {
 		case c.membersChanged <- struct{}{}:

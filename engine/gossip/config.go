@@ -74,7 +74,7 @@ type Config struct {
 	DialPlain   bool `yaml:"-"`
 
 	// PatientHeartbeats says that every heartbeat timeout is at least a minute. A large cluster then sends packets with
-	// nothing but heartbeats half as often, which makes heartbeats about two seconds older when they arrive.
+	// nothing but heartbeats half as often, and mostly within a zone. Heartbeats then arrive a few seconds later.
 	PatientHeartbeats bool `yaml:"-"`
 
 	// Keys are the only keys that the node accepts from others. Nil: all.

@@ -12,8 +12,8 @@
 //
 // Package wire encodes and decodes messages with size limits. transport.go and stream.go carry them over TCP or TLS
 // and remove labels and compression. store.go merges values; it is pure, and time is a parameter. queue.go selects
-// the changes to gossip next, and short.go shortens heartbeats. cluster.go and join.go connect these parts to
-// memberlist, and identity.go keeps other clusters out.
+// the changes to gossip next, short.go shortens heartbeats, and zones.go keeps most of them within a zone. cluster.go
+// and join.go connect these parts to memberlist, and identity.go keeps other clusters out.
 //
 // The package does not know what a value means: a [Codec] decodes it, and a [Value] merges itself. A [View] contains
 // values of unknown codecs as received, but a node neither stores nor forwards them.

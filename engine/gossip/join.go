@@ -94,8 +94,14 @@ func (c *Cluster) startBackground(ctx context.Context, cancel context.CancelCaus
 	})
 	c.wg.Go(func() { c.every(ctx, max(c.cfg.ObsoleteEntriesTimeout/2, time.Second), c.expire) })
 	c.wg.Go(func() { c.sendAllLarge(ctx) })
+	if zone := c.cfg.Meter.Zone(); zone != "" {
+		c.wg.Go(func() { c.sendHeartbeatsByZone(ctx, zone) })
+	}
 	if c.cfg.Memory != nil {
 		c.wg.Go(func() { c.rememberMembers(ctx) })
+	}
+	if c.cfg.RejoinInterval > 0 {
+		c.wg.Go(func() { c.seekLostMembers(ctx) })
 	}
 	if c.cfg.PullPushInterval > 0 {
 		c.wg.Go(func() { c.catchUpAfterSilences(ctx) })

@@ -39,6 +39,7 @@ type queue struct {
 	hasLarge   chan struct{} // gets a value when a large message is queued
 	mayShorten atomic.Bool   // every member reads short heartbeats
 	patient    atomic.Bool   // heartbeats wait for twice the delay
+	byZone     atomic.Bool   // heartbeats wait for [Cluster.sendHeartbeatsByZone]
 }
 
 // The tiers of a queue. Messages of the large ones are sent over streams.
@@ -146,6 +147,9 @@ func (q *queue) wait(now time.Time) bool {
 	if q.urgent > 0 {
 		return false
 	}
+	if q.byZone.Load() && q.delay > 0 {
+		return true
+	}
 	since := now.Sub(q.beat)
 	if since >= 2*q.delay || (since >= q.delay && !q.patient.Load()) {
 		q.beat = now
@@ -170,6 +174,22 @@ func (q *queue) take(overhead, limit, times int) [][]byte {
 	if q.wait(time.Now()) {
 		return nil
 	}
+	return q.fill(overhead, limit, times)
+}
+
+// takeNow is take without the delay of heartbeats. It returns nothing while other changes are queued, because
+// memberlist then sends the heartbeats with those changes, to all zones.
+func (q *queue) takeNow(overhead, limit, times int) [][]byte {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if q.urgent > 0 {
+		return nil
+	}
+	return q.fill(overhead, limit, times)
+}
+
+// fill picks the messages for one packet. The caller holds mu.
+func (q *queue) fill(overhead, limit, times int) [][]byte {
 	return q.pick(q.tiers[:tierLargeOwn], times, maxPerCall, func(n int) bool {
 		if n+overhead > limit {
 			return false

@@ -12,6 +12,21 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/transport/traffic"
 )
 
+// gossipBytes returns what a meter has counted of gossip, for one value of the label peer_zone.
+func gossipBytes(t *testing.T, reg *prometheus.Registry, relation string) (bytes float64) {
+	t.Helper()
+	families, err := reg.Gather()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, m := range families[0].GetMetric() {
+		if m.GetLabel()[0].GetValue() == relation && m.GetLabel()[1].GetValue() == "gossip" {
+			bytes += m.GetCounter().GetValue()
+		}
+	}
+	return bytes
+}
+
 func TestGossipIsCountedByZone(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		zones, regs := []string{"a", "a", "b"}, map[int]*prometheus.Registry{}
@@ -19,18 +34,7 @@ func TestGossipIsCountedByZone(t *testing.T) {
 			regs[i] = prometheus.NewRegistry()
 			cfg.Instance, cfg.Meter = fmt.Sprint("tempod-", i), traffic.NewMeter(zones[i], regs[i])
 		})
-		counted := func(node int, relation string) (bytes float64) {
-			families, err := regs[node].Gather()
-			if err != nil {
-				t.Fatal(err)
-			}
-			for _, m := range families[0].GetMetric() {
-				if m.GetLabel()[0].GetValue() == relation && m.GetLabel()[1].GetValue() == "gossip" {
-					bytes += m.GetCounter().GetValue()
-				}
-			}
-			return bytes
-		}
+		counted := func(node int, relation string) float64 { return gossipBytes(t, regs[node], relation) }
 		await(t, "three members", time.Minute, func() bool { return len(nodes[2].Members()) == 3 })
 		await(t, "bytes within a zone and between zones", time.Minute, func() bool {
 			return counted(0, "same") > 0 && counted(0, "other") > 0 && counted(2, "other") > 0

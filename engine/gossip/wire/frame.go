@@ -96,6 +96,20 @@ func compound(parts [][]byte) []byte {
 	return out
 }
 
+// UserPartOverhead is the bytes that [UserPacket] adds to each message. Not for use outside this module.
+const UserPartOverhead = 3
+
+// UserPacket returns a packet of memberlist with at most 255 user messages, each of less than 64 KiB.
+//
+// Not for use outside this module.
+func UserPacket(msgs [][]byte) []byte {
+	parts := make([][]byte, len(msgs))
+	for i, msg := range msgs {
+		parts[i] = append([]byte{MsgUser}, msg...)
+	}
+	return compound(parts)
+}
+
 // Outgoing converts a packet of memberlist into the payloads to send: correct compound messages, compressed where
 // that is enabled and saves space, with a checksum if the packet had one, and labelled.
 func Outgoing(b []byte, label, algorithm string) [][]byte {

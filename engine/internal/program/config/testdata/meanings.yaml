@@ -347,7 +347,7 @@ gossip.Config:
   abort_if_cluster_join_fails: Exit if all attempts to join fail.
   abort_if_cluster_fast_join_fails: Exit if the first attempt reaches too few nodes.
   abort_if_cluster_fast_join_fails_min_nodes: Nodes that the first attempt must reach.
-  rejoin_interval: Time between repeated joins, which heal a split cluster; 0 is never.
+  rejoin_interval: Time between repeated joins through the seeds, which heal a split cluster. Members that were taken for dead are tried every few seconds. 0 turns off both.
   rejoin_seed_nodes: Nodes for repeated joins, instead of join_members.
   left_ingesters_timeout: How long tombstones of ring entries are kept.
   obsolete_entries_timeout: How long deleted keys are kept.
