@@ -5,6 +5,8 @@ package traffic
 
 import (
 	"net"
+	"sync/atomic"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -97,24 +99,28 @@ func (m *Meter) CountCompression(before, after int) {
 }
 
 // Clouds charge for whole packets, and the headers are much of a small call or of a gossip message. A process does not
-// see packets, so each read counts as one, and each write as one with its acknowledgement. That leaves out up to 4 % of
-// a large message.
+// see packets, so each read and each write counts as one. That leaves out up to 4 % of a large message.
 const (
 	headerBytes = 52 // IPv4 and TCP with timestamps
 	// connectionBytes covers the packets that open and close a connection.
 	connectionBytes = 6 * headerBytes
+	// Linux waits up to ackDelay for data that can carry an acknowledgement, and then sends a separate packet. So a
+	// write after a longer pause counts a second packet, and the writes of a busy connection do not.
+	ackDelay = 40 * time.Millisecond
 )
 
 // Watch returns a connection that reports its bytes to count, which must be safe for concurrent use. conn must have
 // just been opened, and lie below TLS.
 func Watch(conn net.Conn, count func(bytes int64)) net.Conn {
 	count(connectionBytes)
-	return &watched{conn, count}
+	return &watched{Conn: conn, count: count, opened: time.Now()}
 }
 
 type watched struct {
 	net.Conn
-	count func(bytes int64)
+	count   func(bytes int64)
+	opened  time.Time
+	ackFrom atomic.Int64 // nanoseconds after opened from which the next write counts a second packet
 }
 
 // Read implements net.Conn.
@@ -126,7 +132,11 @@ func (w *watched) Read(p []byte) (int, error) {
 
 // Write implements net.Conn. It counts first, because the response can end the call before the write has returned.
 func (w *watched) Write(p []byte) (int, error) {
-	w.add(len(p), 2)
+	packets, now := 1, time.Since(w.opened)
+	if int64(now) >= w.ackFrom.Swap(int64(now+ackDelay)) {
+		packets++
+	}
+	w.add(len(p), packets)
 	return w.Conn.Write(p)
 }
 
