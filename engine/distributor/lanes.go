@@ -59,7 +59,7 @@ type lanes struct {
 // once, and does not change otlp.
 func (l *lanes) push(key laneKey, otlp []byte, call func(otlp []byte) error, done func(error)) {
 	if len(otlp) > smallPush {
-		l.running.Go(func() { done(call(otlp)) })
+		l.run(func() { done(call(otlp)) })
 		return
 	}
 	l.mu.Lock()
@@ -98,7 +98,7 @@ func (l *lanes) start(key laneKey, own *lane) {
 		b.timer.Stop()
 	}
 	own.waiting, own.calls = nil, own.calls+1
-	l.running.Go(func() {
+	l.run(func() {
 		began := time.Now()
 		err := b.call(b.otlp)
 		if len(b.done) == 1 { // the next push of a single sender must find the lane free
@@ -122,4 +122,22 @@ func (l *lanes) finish(key laneKey, own *lane) {
 	if own.calls == 0 {
 		delete(l.byKey, key)
 	}
+}
+
+// run makes a call in a goroutine of its own.
+func (l *lanes) run(call func()) {
+	l.running.Go(func() {
+		growStack(0)
+		call()
+	})
+}
+
+// growStack gives a new goroutine the stack that a call through gRPC needs. Growing it now copies two frames once.
+// Within the call, it would double three times with dozens of frames, which is a tenth of a distributor's CPU time.
+//
+//go:noinline
+func growStack(at int) byte {
+	var room [12 << 10]byte
+	room[at] = 1
+	return room[len(room)-1]
 }
