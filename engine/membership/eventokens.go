@@ -23,6 +23,9 @@ type choice struct {
 	order uint64              // the value of [ring.MarkNew]; 0: the tokens are final
 	until time.Time           // end of the window
 	basis map[string][]uint32 // the tokens of the peers that the selection knew; never modified
+	// later has the peers that chose after this instance; never modified. A peer that restarts loses its mark and looks
+	// like an old instance, but its tokens already allow for the tokens of this one.
+	later map[string]bool
 }
 
 // peers returns the other instances that divide the keys with this one, in the order in which they chose their tokens.
@@ -60,9 +63,7 @@ func (m *instanceState) reviewChoice(d *ring.Desc, now time.Time, e *effect) {
 		m.choice = choice{}
 		return
 	}
-	earlier := slices.DeleteFunc(m.peers(d), func(i ring.Instance) bool {
-		return len(i.Tokens) == 0 || cmp.Or(cmp.Compare(i.Versions[ring.MarkNew], m.choice.order), strings.Compare(i.ID, m.cfg.ID)) > 0
-	})
+	earlier := m.earlierPeers(d)
 	isNew := func(i *ring.Instance) bool {
 		return i.Versions[ring.MarkNew]+uint64(2*choiceWindow.Milliseconds()) > m.choice.order
 	}
@@ -88,6 +89,19 @@ func (m *instanceState) reviewChoice(d *ring.Desc, now time.Time, e *effect) {
 		m.tokens, e.save = tokens, true
 		e.record(EventTokensCorrected, m.cfg.ID, "instances", len(earlier))
 	}
+}
+
+// earlierPeers returns the peers that chose their tokens before this instance, and remembers the other peers.
+func (m *instanceState) earlierPeers(d *ring.Desc) []ring.Instance {
+	later := map[string]bool{}
+	maps.Copy(later, m.choice.later)
+	m.choice.later = later
+	return slices.DeleteFunc(m.peers(d), func(i ring.Instance) bool {
+		if cmp.Or(cmp.Compare(i.Versions[ring.MarkNew], m.choice.order), strings.Compare(i.ID, m.cfg.ID)) > 0 {
+			later[i.ID] = true
+		}
+		return len(i.Tokens) == 0 || later[i.ID]
+	})
 }
 
 func tokensByID(instances []ring.Instance) map[string][]uint32 {

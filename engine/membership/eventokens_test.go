@@ -53,6 +53,34 @@ func TestInstancesThatStartTogether(t *testing.T) {
 	}
 }
 
+func TestARestartInTheFirstMinuteMovesNoToken(t *testing.T) {
+	for restarts := range 3 {
+		rng, now, d := rand.New(rand.NewPCG(1, 0)), time.Unix(1_700_000_000, 0), ring.NewDesc()
+		all := make([]instanceState, 3)
+		for n := range all {
+			all[n].cfg = &Config{ID: fmt.Sprint("i-", n), NumTokens: 128, EvenTokens: true}
+		}
+		beatTwice := func() {
+			for n := range 2 * len(all) {
+				now = now.Add(time.Second)
+				next, _, err := all[n%len(all)].step(tick{}, d, now, rng)
+				if all[n%len(all)] = next; err != nil {
+					t.Fatal(err)
+				}
+			}
+		}
+		beatTwice()
+		before := d.Clone()
+		all[restarts] = instanceState{cfg: all[restarts].cfg}
+		beatTwice()
+		for id, i := range d.Instances {
+			if !slices.Equal(i.Tokens, before.Instances[id].Tokens) {
+				t.Errorf("after a restart of i-%d: got other tokens for %s, want the same", restarts, id)
+			}
+		}
+	}
+}
+
 func TestMarksOutlastHeartbeats(t *testing.T) {
 	rng, now, d := rand.New(rand.NewPCG(1, 0)), time.Unix(1_700_000_000, 0), ring.NewDesc()
 	run := func(m instanceState) (instanceState, *ring.Instance) {
