@@ -204,7 +204,7 @@ func (d *instanceDrain) checks(r *planViews, others []model.Lease) []Check {
 	}
 	var checks []Check
 	if d.native() {
-		checks = append(r.tempodChecks(), healthCheck(of, id))
+		checks = append(r.tempodChecks(), r.healthCheck(key, id))
 	}
 	for _, l := range others {
 		if l.Job == model.JobRebalance || slices.Contains(l.Instances, id) {

@@ -123,9 +123,10 @@ func (r *planViews) tempodChecks() []Check {
 	return []Check{{Name: "processes", Level: Pass, Text: fmt.Sprintf("all %d respond", len(r.Probes().Processes))}}
 }
 
-// healthCheck refuses to move keys while other instances are down.
-func healthCheck(of *model.Ring, except string) Check {
-	if ids := jobs.UnhealthyIn(of, except); len(ids) > 0 {
+// healthCheck refuses to move keys while other instances are down. It judges each instance by its newest entry,
+// because gossip may not have brought that entry to every view yet.
+func (r *planViews) healthCheck(key, except string) Check {
+	if ids := jobs.UnhealthyIn(r.NewestInstances(key), except); len(ids) > 0 {
 		return Check{Name: "health", Level: Refuse, Text: "queries would be partial while keys move, because these instances do not serve: " + model.JoinSome(ids)}
 	}
 	return Check{Name: "health", Level: Pass, Text: "the other instances are healthy"}

@@ -70,6 +70,50 @@ func TestJobsSeeVersionsAndLeases(t *testing.T) {
 	}
 }
 
+func TestJobsJudgeHealthByTheNewestEntry(t *testing.T) {
+	names := []string{"node-0", "node-1", "node-2", "node-3", "node-4"}
+	for _, tc := range []struct {
+		older, newer ring.State
+		want         string
+	}{
+		{ring.Joining, ring.Active, "<nil>"},
+		{ring.Active, ring.Leaving, "do not serve: node-4 (LEAVING)"},
+		{ring.Leaving, ring.Left, "<nil>"},
+	} {
+		for _, informed := range []string{"node-0", "node-4"} {
+			t.Run(fmt.Sprint(tc.older, " and ", tc.newer, " on ", informed), func(t *testing.T) {
+				cluster := start(t, clienttest.Config{Names: names})
+				now := time.Now().Add(-time.Second)
+				with := func(state ring.State, at time.Time) *ring.Desc {
+					return clienttest.Edit(clienttest.Ring("node", len(names), 8, now), "node-4", func(i *ring.Instance) {
+						i.State, i.Timestamp = state, at.Unix()
+					})
+				}
+				must(t, cluster.Put(ingester, with(tc.older, now)))
+				must(t, cluster.Put(ingester, with(tc.newer, now.Add(time.Second)), informed))
+				cluster.Describe(func(_ string, n *ringapi.Node) { n.Product, n.Ingesters = "tempod", &ringapi.IngesterView{} })
+				c := dial(t, client.Config{Seeds: cluster.Seeds(), HeartbeatTimeout: time.Hour})
+				p, err := c.PlanInstanceDrain(t.Context(), client.InstanceDrainRequest{ID: "node-1"})
+				checkRefusal(t, tc.want, p, err)
+			})
+		}
+	}
+}
+
+func TestJobsSayWhyAnInstanceDoesNotServe(t *testing.T) {
+	cluster := start(t, clienttest.Config{Names: []string{"node-0", "node-1", "node-2", "node-3", "node-4"}})
+	must(t, cluster.Put(ingester, clienttest.Ring("node", 5, 8, time.Now())))
+	cluster.Describe(func(name string, n *ringapi.Node) {
+		n.Product, n.Ingesters = "tempod", &ringapi.IngesterView{}
+		if name == "node-4" {
+			n.NotReady = "it is still catching up"
+		}
+	})
+	c := dial(t, client.Config{Seeds: cluster.Seeds(), HeartbeatTimeout: time.Hour})
+	p, err := c.PlanInstanceDrain(t.Context(), client.InstanceDrainRequest{ID: "node-1"})
+	checkRefusal(t, "do not serve: node-4 (not ready: it is still catching up)", p, err)
+}
+
 func TestSimulatedTenants(t *testing.T) {
 	cluster := start(t, clienttest.Config{})
 	d := clienttest.Ring("ingester", 12, 8, time.Now())

@@ -112,7 +112,7 @@ func (b *rebalance) checks(r *planViews, others []model.Lease) []Check {
 	if of.Name != "ingester" {
 		return []Check{{Name: "ring", Level: Block, Text: "only ingesters keep their tokens; the instances of this ring choose new ones at each start"}}
 	}
-	checks := append(r.tempodChecks(), healthCheck(of, ""))
+	checks := append(r.tempodChecks(), r.healthCheck(b.key, ""))
 	for _, l := range others {
 		if l.Job != "" || slices.ContainsFunc(l.Instances, func(id string) bool { _, ok := of.Instance(id); return ok }) {
 			checks = append(checks, Check{Name: "lease", Level: Refuse, Text: describeLease(&l)})

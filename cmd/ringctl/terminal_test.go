@@ -76,6 +76,23 @@ func (u *user) confirm(key, phrase string) {
 	if phrase != "" {
 		prompt = "Type " + phrase + " to continue"
 	}
+	u.openDialog(key, prompt, "")
+	if phrase != "" {
+		u.press([]string{"n", "o", "Enter"}, "> no", prompt) // a wrong phrase does nothing
+		u.press([]string{"C-u"})
+		if err := u.Type(u.t.Context(), phrase); err != nil {
+			u.t.Fatal(err)
+		}
+		u.see("> " + phrase)
+	}
+	u.press([]string{"Enter"}, "✓ done", "agree", "esc close")
+	u.closeDialog()
+}
+
+// openDialog presses a key, and waits for the prompt of its dialog. While the checks refuse the change for a reason
+// that will pass, it opens the dialog again. Any other refusal fails the test; the empty reason stands for all.
+func (u *user) openDialog(key, prompt, passingReason string) {
+	u.t.Helper()
 	for {
 		if err := u.Keys(u.t.Context(), key); err != nil {
 			u.t.Fatal(err)
@@ -87,20 +104,14 @@ func (u *user) confirm(key, phrase string) {
 			u.t.Fatal(err)
 		}
 		if strings.Contains(screen, prompt) {
-			break
+			return
 		}
+		if !strings.Contains(singleSpaced(strings.ReplaceAll(screen, "│", " ")), passingReason) {
+			u.t.Fatalf("got a refusal, want %q or the reason %q:\n%s", prompt, passingReason, screen)
+		}
+		u.t.Logf("the checks refuse the change for now:\n%s", screen)
 		u.closeDialog()
 	}
-	if phrase != "" {
-		u.press([]string{"n", "o", "Enter"}, "> no", prompt) // a wrong phrase does nothing
-		u.press([]string{"C-u"})
-		if err := u.Type(u.t.Context(), phrase); err != nil {
-			u.t.Fatal(err)
-		}
-		u.see("> " + phrase)
-	}
-	u.press([]string{"Enter"}, "✓ done", "agree", "esc close")
-	u.closeDialog()
 }
 
 // closeDialog presses Escape and waits until the dialog is gone. A key that arrives before would be read as part of the escape.
@@ -248,7 +259,9 @@ func TestDemoKeysInTerminal(t *testing.T) {
 	u.press([]string{"j", "P"}, "ingester-a-1", "▲ WARNING")
 	u.press([]string{"P"}, "▸ ingester-a-1 a ACTIVE ✓ healthy", "✓ OK")
 	u.press([]string{"+"}, "ingester-a-3 a ACTIVE ✓ healthy")
-	u.press([]string{"D"}, "drain ingester-a-1", "Enter to confirm")
+	// The dashboard shows the new ingester as healthy until it has probed it, but a drain needs it to have caught up.
+	u.openDialog("D", "Enter to confirm", "ingester-a-3 (")
+	u.see("drain ingester-a-1")
 	u.press([]string{"Enter"}, "✓ read-only")
 	u.see("✓ done", "esc close")
 	u.press([]string{"Escape"}, "enter details", "drained")

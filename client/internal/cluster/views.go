@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -135,6 +136,31 @@ func (r *Views) NewestInstance(key, id string) (entry ring.Instance, alive int, 
 		}
 	}
 	return entry, alive, found
+}
+
+// NewestInstances returns the instances of a ring, each from the view with its latest heartbeat. It leaves out an
+// instance whose latest entry is a tombstone.
+func (r *Views) NewestInstances(key string) []model.Instance {
+	newest := map[string]model.Instance{}
+	for _, v := range r.All {
+		of, ok := v.Ring(key)
+		if !ok {
+			continue
+		}
+		for n := range of.Instances {
+			i := &of.Instances[n]
+			if known, ok := newest[i.ID]; !ok || i.Heartbeat.After(known.Heartbeat) {
+				newest[i.ID] = *i
+			}
+		}
+	}
+	var out []model.Instance
+	for _, id := range slices.Sorted(maps.Keys(newest)) {
+		if entry, _, _ := r.NewestInstance(key, id); entry.State != ring.Left {
+			out = append(out, newest[id])
+		}
+	}
+	return out
 }
 
 // NewestPartition returns a partition with the latest state and the latest lock of all views.

@@ -35,7 +35,7 @@ func (b *Rebalance) Poll(ctx context.Context, run *Run, r *cluster.Views) (*Stat
 	moves := b.Moves(current)
 	s := &Status{Moves: run.changes, MovesLeft: len(moves), Spread: 100 * current.Spread()}
 	waiting := unsettled(r, v, run.Key, "")
-	if ids := UnhealthyIn(of, ""); len(ids) > 0 {
+	if ids := UnhealthyIn(of.Instances, ""); len(ids) > 0 {
 		waiting = "paused until these instances serve: " + model.JoinSome(ids)
 	}
 	if waiting == "" && len(moves) > 0 {

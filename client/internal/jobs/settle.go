@@ -40,13 +40,18 @@ func unsettled(r *cluster.Views, v *model.Snapshot, key, from string) string {
 	return ""
 }
 
-// UnhealthyIn returns the instances of a ring that are needed and do not serve, except one.
-func UnhealthyIn(of *model.Ring, except string) []string {
-	var ids []string
-	for n := range of.Instances {
-		if i := &of.Instances[n]; i.ID != except && !i.Drained() && (i.Health != model.Healthy || i.State != "ACTIVE") {
-			ids = append(ids, i.ID)
+// UnhealthyIn returns the instances of a ring that are needed and do not serve, except one. Each has its reason, so
+// that an operator can tell an instance that is starting from one that is down.
+func UnhealthyIn(instances []model.Instance, except string) []string {
+	var out []string
+	for n := range instances {
+		switch i := &instances[n]; {
+		case i.ID == except, i.Drained():
+		case i.Health != model.Healthy:
+			out = append(out, i.ID+" ("+i.Evidence+")")
+		case i.State != "ACTIVE":
+			out = append(out, i.ID+" ("+i.State+")")
 		}
 	}
-	return ids
+	return out
 }
