@@ -41,6 +41,28 @@ func kubectl(t *testing.T, args ...string) string {
 	return run(t, "kubectl", args...)
 }
 
+// deletePods deletes the pods with a name or a selector, and waits until they are gone. It compares their UIDs, because
+// kubectl's own wait can miss a deletion if a StatefulSet replaces the pod at once, and then never ends.
+func deletePods(t *testing.T, which string, flags ...string) {
+	t.Helper()
+	const uids = "--output=custom-columns=:metadata.uid"
+	old := strings.Fields(kubectl(t, "get", "pods", which, uids))
+	kubectl(t, append([]string{"delete", "pods", which, "--wait=false"}, flags...)...)
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	defer cancel()
+	if err := retry(ctx, 100*time.Millisecond, func() error {
+		present := kubectl(t, "get", "pods", uids)
+		for _, uid := range old {
+			if strings.Contains(present, uid) {
+				return fmt.Errorf("got the pod %s of %s, want it gone", uid, which)
+			}
+		}
+		return nil
+	}); err != nil {
+		t.Fatal(err)
+	}
+}
+
 // install installs or upgrades the release and waits until it is ready.
 func install(t *testing.T, release string, args ...string) {
 	t.Helper()
@@ -105,7 +127,7 @@ func TestSingle(t *testing.T) {
 	t.Logf("helm install: ready after %.1f s, first trace found after %.1f s", ready.Seconds(), time.Since(began).Seconds())
 	l := startLoad(t, http.DefaultClient, "", receiver, api)
 	l.awaitAcks(t, 50)
-	kubectl(t, "delete", "pod", "tempod-0")
+	deletePods(t, "tempod-0")
 	kubectl(t, "rollout", "status", "statefulset/tempod", "--timeout=2m")
 	l.verify(t)
 	run(t, "helm", "uninstall", "tempod", "--wait")

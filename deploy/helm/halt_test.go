@@ -48,7 +48,7 @@ func TestGuardConfirmsUploads(t *testing.T) {
 	const allowed = "guard would let"
 
 	awaitDecision("2", allowed)
-	kubectl(t, "delete", "pod", zoneSet+"2-0")
+	deletePods(t, zoneSet+"2-0")
 	awaitHandovers(t, "the end of the first handover", noHandover)
 	awaitDecision("0", allowed)
 

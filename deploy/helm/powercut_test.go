@@ -59,7 +59,7 @@ func TestAllPodsAreKilled(t *testing.T) {
 	awaitTrace(t, l)
 	killAll := func() {
 		began := time.Now()
-		kubectl(t, "delete", "pods", "-l", pods, "--grace-period=1")
+		deletePods(t, "--selector="+pods, "--grace-period=1")
 		kubectl(t, "rollout", "status", "statefulset/cut-tempod-ingester", "--timeout=3m")
 		t.Logf("the ingesters are back after %.0f s", time.Since(began).Seconds())
 	}

@@ -113,7 +113,7 @@ func TestNoAlertOnHealthyLayouts(t *testing.T) {
 	}
 	for name, start := range map[string]func(*testing.T) []*node{
 		"one process": func(t *testing.T) []*node {
-			n := single(t, t.TempDir(), "memberlist: {cluster_label: enginetest}")
+			n := single(t, t.TempDir(), "memberlist: {cluster_label: "+labelOf(t)+"}")
 			n.launch()
 			return []*node{n}
 		},

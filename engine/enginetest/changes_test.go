@@ -63,6 +63,7 @@ func TestChangingARunningCluster(t *testing.T) {
 	stores := []string{"store: " + store,
 		"store: multi, multi: {mirror_enabled: true, secondary: memberlist, primary: " + store + "}",
 		"store: multi, multi: {mirror_enabled: true, primary: memberlist, secondary: " + store + "}", "store: memberlist"}
+	c.edit(labelOf(t), "enginetest") // the steps rename this label, which no other test has
 	c.edit("zone_awareness_enabled: true", "zone_awareness_enabled: false", "\nstorage:", "\ntls: {}\nstorage:")
 	if store != "" {
 		c.edit("{heartbeat_period", "{kvstore: {"+stores[0]+", "+settings+"}, heartbeat_period",

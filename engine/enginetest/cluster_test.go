@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -29,6 +30,12 @@ const (
 	byPartition = "partitions"
 )
 
+// labelOf returns a gossip label that no other test has. Nodes keep calling the address of a killed process, and the
+// system may give its port to a node of another cluster. With equal labels, the two clusters would then become one.
+func labelOf(t testing.TB) string {
+	return fmt.Sprintf("test-%x", crc32.ChecksumIEEE([]byte(t.Name())))
+}
+
 // newCluster creates a cluster without nodes. Its heartbeat timeout is longer than
 // a busy machine may delay a heartbeat.
 func newCluster(t testing.TB) *cluster { return newClusterWithTimeout(t, "40s") }
@@ -41,7 +48,7 @@ func newClusterWithTimeout(t testing.TB, silent string) *cluster {
 	ring := "{heartbeat_period: 1s, heartbeat_timeout: " + silent + ", auto_forget_unhealthy_periods: 0}"
 	yaml := fmt.Sprintf(`multitenancy_enabled: true
 server: {http_listen_address: 127.0.0.1, http_listen_port: 0, grpc_listen_address: 127.0.0.1, grpc_listen_port: 0}
-memberlist: {cluster_label: enginetest, bind_addr: [127.0.0.1], bind_port: 0, rejoin_interval: 1s}
+memberlist: {cluster_label: %[4]s, bind_addr: [127.0.0.1], bind_port: 0, rejoin_interval: 1s}
 distributor:
   ring: %[1]s
   remote_timeout: 40s
@@ -61,7 +68,7 @@ querier: {ring: %[1]s, ask_timeout: 40s}
 backend_worker: {ring: %[1]s}
 storage: {trace: {blocklist_poll: 1s}}
 overrides: {per_tenant_override_config: %[2]q}
-`, ring, overrides, silent)
+`, ring, overrides, silent, labelOf(t))
 	for path, text := range map[string]string{c.config: yaml, overrides: "overrides: {" + byPartition + ": {ingestion: {write_path: partitions}}}\n"} {
 		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 			t.Fatal(err)

@@ -19,7 +19,7 @@ func TestFlushOnRequest(t *testing.T) {
 	if err := tr.send(t.Context(), rand.New(rand.NewPCG(1, 2)), 3, 5); err != nil {
 		t.Fatal(err)
 	}
-	cl, err := client.New(client.Config{Seeds: []string{front.addr("gossip")}, Label: "enginetest"})
+	cl, err := client.New(client.Config{Seeds: []string{front.addr("gossip")}, Label: labelOf(t)})
 	if err != nil {
 		t.Fatal(err)
 	}

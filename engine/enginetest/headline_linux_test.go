@@ -241,7 +241,7 @@ func newWatchers(t *testing.T, c *cluster, spared *node) *watchers {
 	w := &watchers{cluster: c, spared: spared, operator: newOperator(t, spared)}
 	otlp := func() string { return c.node("distributor").addr("otlp-http") }
 	w.senders = []*traffic{newTraffic(t, otlp, byRing, "outage"), newTraffic(t, otlp, byPartition, "outage")}
-	cl, err := client.New(client.Config{Seeds: []string{spared.addr("gossip")}, Label: "enginetest", Join: true})
+	cl, err := client.New(client.Config{Seeds: []string{spared.addr("gossip")}, Label: labelOf(c.t), Join: true})
 	if err != nil {
 		t.Fatal(err)
 	}

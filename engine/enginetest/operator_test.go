@@ -24,7 +24,7 @@ type operator struct {
 }
 
 func newOperator(t *testing.T, seed *node) *operator {
-	return &operator{t, t.TempDir(), []string{"--seeds", seed.addr("gossip"), "--label", "enginetest"}}
+	return &operator{t, t.TempDir(), []string{"--seeds", seed.addr("gossip"), "--label", labelOf(seed.t)}}
 }
 
 // try returns the exit code and both streams of a command.

@@ -55,6 +55,7 @@ func TestRandomHistories(t *testing.T) {
 		number = testsize.Pick[uint64](2, 6)
 	}
 	counts, lasted, n := map[string]int{}, time.Duration(0), uint64(0)
+	var broken []string
 	selects := regexp.MustCompile(*matching)
 	for seed := *firstSeed; time.Since(began) < *runFor || (*runFor == 0 && n < number); seed++ {
 		h, started := generate(seed), time.Now()
@@ -75,6 +76,7 @@ func TestRandomHistories(t *testing.T) {
 		if result.violation != nil {
 			h, result = shorten(h, result, *shortenRuns, func(h history) outcome { return play(t, h, o) })
 			t.Errorf("seed %d, the history number %d of this run\n%s", seed, n, describe(h, result))
+			broken = append(broken, fmt.Sprintf("seed %d: %s", seed, result.violation.text))
 			if failsFast := flag.Lookup("test.failfast"); failsFast.Value.String() == "true" {
 				break
 			}
@@ -83,6 +85,9 @@ func TestRandomHistories(t *testing.T) {
 	t.Logf("%d histories lasted %s", n, lasted.Round(time.Minute))
 	for _, name := range slices.Sorted(maps.Keys(counts)) {
 		t.Logf("%7d %s", counts[name], name)
+	}
+	for _, line := range broken { // a long log often survives only as its last lines
+		t.Log(line)
 	}
 	if counts["compared results"] == 0 || counts["acknowledged exports"] == 0 {
 		t.Errorf("got %v, want results and exports", counts)
