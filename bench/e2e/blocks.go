@@ -36,6 +36,7 @@ type columnSize struct {
 type meta struct {
 	Tenant, ID string
 	Start, End time.Time
+	Created    time.Time
 	Groups     []struct {
 		First string `json:"min_trace_id"`
 		Last  string `json:"max_trace_id"`

@@ -117,9 +117,7 @@ func (r *busyRun) measure(ctx context.Context) (err error) {
 	s := &r.server
 	s.client = &http.Client{Timeout: 2 * time.Minute, Transport: &http.Transport{MaxIdleConnsPerHost: tinySenders}}
 	defer func() {
-		for _, p := range s.processes {
-			p.kill()
-		}
+		s.kill()
 		if err != nil {
 			r.say("the log ends with\n%s", s.logEnd())
 		}
@@ -202,13 +200,14 @@ func (r *busyRun) watch(ctx context.Context, cpu time.Duration, end time.Time) {
 	for at := r.c.busy.interval; at <= r.c.busy.duration && waitUntil(ctx, began.Add(at)) == nil; at += r.c.busy.interval {
 		used, err := r.server.cpuSince(cpu)
 		resident, gone := sum(&r.server, (*process).resident)
-		if err = errors.Join(err, gone); err != nil {
+		due, unknown := r.server.blocksDueForMerges(ctx)
+		if err = errors.Join(err, gone, unknown); err != nil {
 			r.say("%v", err)
 			return
 		}
 		refreshes, bytes := r.dashboard.since(seen), r.store.bytes.Load()
-		r.say("%s: median refresh %d ms, CPU %.1f s, resident %d MB, read %.1f MB",
-			at, milliseconds(refreshes, 50), used.Seconds(), resident>>20, float64(bytes-read)/1e6)
+		r.say("%s: median refresh %d ms, CPU %.1f s, resident %d MB, read %.1f MB, %d blocks due for a merge",
+			at, milliseconds(refreshes, 50), used.Seconds(), resident>>20, float64(bytes-read)/1e6, due)
 		cpu, seen, read = cpu+used, seen+len(refreshes), bytes
 	}
 }

@@ -16,14 +16,18 @@
 // With -growth, clusters of several sizes get the same small load. The traffic is all that crosses the loopback device,
 // so run it on a quiet machine or in a network namespace. The run fails unless the final count is exact.
 //
-// With -traffic, two equal clusters get spans at -rate and a count every second. One compresses its calls, and the
-// other does not. The kernel counts the bytes of the calls. The run fails unless the final counts are exact, and
-// tempod's metric of the bytes between zones is within a tenth of the kernel's count. It also takes -shapes.
+// With -traffic, two equal clusters get spans at -rate, and a search and a count every second. One compresses its
+// calls, and the other does not. The kernel counts the bytes of the calls. The run fails unless the final counts are
+// exact, and tempod's metric of the bytes between zones is within a tenth of the kernel's count. It also takes -shapes.
 // With -together, both clusters run at the same time, so that their CPU times and durations can be compared.
 //
 // With -restart, clusters get spans at -rate, and a search and a count every second. Three replicas restart in turn,
 // and then a whole zone. Each step lasts until ten queries of each kind in a row are complete and quick. The run fails
-// if a count is wrong, or if a step does not end within ten minutes.
+// if a count is wrong, or if a step does not end within ten minutes. With -overload, a last step raises the spans and
+// the queries for a minute.
+//
+// With -merges, three ingesters store -spans in one hour of one tenant. One worker, two workers, and one worker with
+// two cores then each merge a copy of these blocks. The run fails unless a count of the result is exact.
 //
 // With -hours, three replicas store a load of that many hours, and new processes draw charts of it with and without
 // summaries. The run fails unless both agree, and each step counts the spans that were sent.

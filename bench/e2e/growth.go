@@ -35,7 +35,7 @@ type growthConfig struct {
 func (g *growthConfig) register(f *flag.FlagSet) {
 	f.StringVar(&g.clusters, "growth", "",
 		"measure only what these `CLUSTERS` cost with the same load, such as 6,48,48:partitions,48:tempo2,6:queriers=10")
-	f.StringVar(&g.tempo2, "tempo2", "", "with -growth or -restart, the absolute `PATH` of Tempo 2")
+	f.StringVar(&g.tempo2, "tempo2", "", "with -growth, -restart or -traffic, the absolute `PATH` of Tempo 2")
 	f.DurationVar(&g.phase, "phase", 20*time.Second,
 		"with -growth or -traffic, the length of the warm-up and of each phase; with -restart, of the warm-up")
 }
@@ -94,9 +94,7 @@ func (r *growthRun) open(ctx context.Context) (err error) {
 }
 
 func (r *growthRun) close() {
-	for _, p := range r.server.processes {
-		p.kill()
-	}
+	r.server.kill()
 	if r.store != nil {
 		r.store.Close()
 	}

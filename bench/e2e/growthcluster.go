@@ -135,7 +135,8 @@ func (g growthCluster) startTempo2(ctx context.Context, c config, s *server, sto
 	port := func(process, n int) int { return tempo2Ports + 4*process + n }
 	for n, place := range targets {
 		target, zone, _ := strings.Cut(place, "@")
-		p := &process{target: target, id: fmt.Sprint(target, "-", n), addr: map[string]string{
+		p := &process{target: target, id: fmt.Sprint(target, "-", n), zone: zone, addr: map[string]string{
+			"grpc": fmt.Sprint("127.0.0.1:", port(n, 1)),
 			"http": fmt.Sprint("127.0.0.1:", port(n, 0)), "otlp-http": fmt.Sprint("127.0.0.1:", port(n, 3)),
 		}}
 		text := fmt.Appendf([]byte(unlimited), tempo2Settings, target, p.id, zone,

@@ -95,7 +95,12 @@ func (l layout) start(ctx context.Context, c config, s *server, store *slowStore
 
 // knows reports whether the ring of ingesters has all of them.
 func (s *server) knows(ctx context.Context, ingesters []*server) (bool, error) {
-	_, ring, err := s.get(ctx, "/ingester/ring", "application/json")
+	return s.ringHas(ctx, "/ingester/ring", ingesters)
+}
+
+// ringHas reports whether the page of a ring has all of some instances.
+func (s *server) ringHas(ctx context.Context, page string, instances []*server) (bool, error) {
+	_, ring, err := s.get(ctx, page, "application/json")
 	missing := func(i *server) bool { return !strings.Contains(string(ring), strconv.Quote(i.processes[0].id)) }
-	return !slices.ContainsFunc(ingesters, missing), err
+	return !slices.ContainsFunc(instances, missing), err
 }

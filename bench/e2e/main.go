@@ -33,16 +33,19 @@ type config struct {
 	kafka     string        // address of a broker
 	split     bool          // one process per component
 	generator bool
-	bucket    bool   // also query the blocks on object storage
-	blocks    string // existing blocks to query
-	shapes    string // names of the shapes to measure instead
-	tempo     string // program to measure beside tempod, with shapes
-	alike     bool   // with shapes: no merges, and a small cache
-	faults    int    // queries on a faulty store
-	hours     int    // over which to spread the spans, to measure long ranges instead
-	vary      string // with hours: what the load has many of
-	restarts  string // the clusters whose restarts to measure instead
-	traffic   string // the clusters whose traffic to measure instead
+	bucket    bool     // also query the blocks on object storage
+	blocks    string   // existing blocks to query
+	shapes    string   // names of the shapes to measure instead
+	tempo     string   // program to measure beside tempod, with shapes
+	alike     bool     // with shapes: no merges, and a small cache
+	faults    int      // queries on a faulty store
+	hours     int      // over which to spread the spans, to measure long ranges instead
+	vary      string   // with hours: what the load has many of
+	restarts  string   // the clusters whose restarts to measure instead
+	traffic   string   // the clusters whose traffic to measure instead
+	overload  int      // with restarts: spans a second for a minute
+	merges    bool     // measure the workers instead
+	env       []string // added to the environment of tempod
 	busy      busyConfig
 	growth    growthConfig
 }
@@ -59,7 +62,7 @@ func main() {
 	flag.IntVar(&c.verify, "verify", 300, "traces to look up")
 	flag.StringVar(&c.dir, "dir", "", "keep load and data in `DIR`")
 	flag.DurationVar(&c.age, "age", 20*time.Second, "max_block_duration of the ingester")
-	flag.IntVar(&c.block, "block", 1<<17, "max_block_spans of the ingester")
+	flag.IntVar(&c.block, "block", defaultBlockSpans, "max_block_spans of the ingester")
 	flag.StringVar(&c.kafka, "kafka", "", "use the Kafka write path with the broker at `ADDRESS`")
 	flag.BoolVar(&c.split, "split", false, "run one process per component, without replication, and show the CPU time of each")
 	flag.BoolVar(&c.generator, "generator", true, "generate span metrics and service graphs, as tempod does by default")
@@ -76,6 +79,8 @@ func main() {
 		"measure only restarts of these `CLUSTERS` under load; they are written as for -growth")
 	flag.StringVar(&c.traffic, "traffic", "",
 		"measure only the bytes of these `CLUSTERS` with and without compression; they are written as for -growth")
+	flag.IntVar(&c.overload, "overload", 0, "with -restart, end with a minute of `N` spans a second")
+	flag.BoolVar(&c.merges, "merges", false, "measure only how long one and two workers take to merge -spans of one hour")
 	c.busy.register(flag.CommandLine)
 	c.growth.register(flag.CommandLine)
 	flag.Parse()
@@ -104,6 +109,9 @@ func run(ctx context.Context, c config, out, progress io.Writer) (err error) {
 	if err := os.MkdirAll(c.dir, 0o700); err != nil {
 		return err
 	}
+	if c.overload != 0 && (c.restarts == "" || c.overload <= c.busy.rate) {
+		return errors.New("-overload requires -restart, and must be above -rate")
+	}
 	if c.busy.layouts != "" {
 		return measureBusy(ctx, c, out, progress)
 	}
@@ -115,6 +123,9 @@ func run(ctx context.Context, c config, out, progress io.Writer) (err error) {
 	}
 	if c.traffic != "" {
 		return measureTraffic(ctx, c, out)
+	}
+	if c.merges {
+		return measureMerges(ctx, c, out)
 	}
 	if c.hours > 0 {
 		return measureDay(ctx, c, out, progress)

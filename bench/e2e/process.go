@@ -35,7 +35,7 @@ func startProcess(ctx context.Context, c config, target string, log io.Writer, a
 	p.cmd = exec.CommandContext(ctx, c.tempod, append(args, "--target", target, "--stop-on-stdin-eof",
 		"--server.http-listen-port", "0", "--server.grpc-listen-port", "0", "--otlp.grpc-endpoint", "127.0.0.1:0", "--otlp.http-endpoint", "127.0.0.1:0",
 		"--memberlist.bind-port", "0")...)
-	p.cmd.Stderr = log
+	p.cmd.Stderr, p.cmd.Env = log, append(os.Environ(), c.env...)
 	var err error
 	if p.stdin, err = p.cmd.StdinPipe(); err != nil {
 		return nil, err

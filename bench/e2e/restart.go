@@ -20,7 +20,8 @@ import (
 )
 
 const restartHeader = "| cluster | step | seconds | CPU ms/s | times the steady state | exports that failed " +
-	"| queries that failed | slowest search, ms | slowest count, ms |\n|---|---|---|---|---|---|---|---|---|\n"
+	"| queries that failed | slowest search, ms | slowest count, ms | normal again after, s |\n" +
+	"|---|---|---|---|---|---|---|---|---|---|\n"
 
 // calmQueries is the number of searches and of counts in a row that must succeed within calmTime to end a step.
 const (
@@ -46,7 +47,9 @@ func measureRestarts(ctx context.Context, c config, out io.Writer) error {
 	}
 	fmt.Fprint(out, restartHeader)
 	for _, r := range runs {
-		if err := r.measure(ctx); err != nil {
+		err := r.measure(ctx)
+		r.additional = nil // it takes gigabytes
+		if err != nil {
 			return fmt.Errorf("%s: %w\nthe log ends with\n%s", r.name, err, r.server.logEnd())
 		}
 	}
@@ -60,6 +63,7 @@ type restartRun struct {
 	sent, acked atomic.Int64 // spans
 	ended       atomic.Int64 // CPU time of the processes that have been restarted, ns
 	steadyCPU   float64
+	additional  []countedExport // for the overload
 
 	mu   sync.Mutex
 	step *stepResults // that new requests belong to
@@ -71,6 +75,14 @@ type stepResults struct {
 	failedQueries, queries int
 	slowest                map[string]time.Duration // by path
 	calm                   map[string]int           // quick and complete responses in a row, by path
+	// done is the end of what the step does to the cluster, and troubled the end of the last failed or slow request.
+	done, troubled time.Time
+}
+
+// noteTrouble records that a request has failed or was slow.
+func (s *stepResults) noteTrouble() {
+	s.troubled = time.Now()
+	clear(s.calm)
 }
 
 func (r *restartRun) measure(ctx context.Context) (err error) {
@@ -84,12 +96,15 @@ func (r *restartRun) measure(ctx context.Context) (err error) {
 	}
 	defer r.store.Close()
 	s := &r.server
-	s.client, s.tenant = &http.Client{Timeout: 35 * time.Second}, "t0"
-	defer func() {
-		for _, p := range s.processes {
-			p.kill()
+	s.client = &http.Client{Timeout: 35 * time.Second, Transport: &http.Transport{MaxIdleConnsPerHost: overloadSenders}}
+	s.tenant = "t0"
+	defer s.kill()
+	if r.c.overload > 0 {
+		r.additional, err = r.prepareOverload()
+		if err != nil {
+			return err
 		}
-	}()
+	}
 	began := time.Now()
 	if err := r.start(ctx, r.c, s, r.store); err != nil {
 		return err
@@ -100,9 +115,12 @@ func (r *restartRun) measure(ctx context.Context) (err error) {
 	group, failed := errgroup.WithContext(load)
 	group.Go(func() error { return r.sendSteadily(failed) })
 	for _, path := range r.paths() {
-		group.Go(func() error { return r.askSteadily(failed, group, path) })
+		group.Go(func() error {
+			eachSecond(failed, func() { group.Go(func() error { return r.ask(failed, path) }) })
+			return nil
+		})
 	}
-	err = r.takeSteps(ctx, failed, began)
+	err = r.takeSteps(ctx, failed, group, began)
 	stop()
 	if cause := group.Wait(); cause != nil && !errors.Is(cause, context.Canceled) {
 		return cause
@@ -118,17 +136,18 @@ func (r *restartRun) paths() []string {
 }
 
 // takeSteps ends early with running. The processes that it starts live as long as ctx.
-func (r *restartRun) takeSteps(ctx, running context.Context, began time.Time) error {
+func (r *restartRun) takeSteps(ctx, running context.Context, requests *errgroup.Group, began time.Time) error {
 	replicas := r.server.processes[:r.replicas] // the first one is the seed of the others, and stays
 	var zone []*process
 	for n := 1; n < len(replicas); n += 3 {
 		zone = append(zone, replicas[n])
 	}
 	pause := func() error { return waitUntil(running, time.Now().Add(r.c.growth.phase)) }
-	for _, step := range []struct {
+	type step struct {
 		name string
 		take func() error
-	}{
+	}
+	steps := []step{
 		{"start", func() error { return nil }},
 		{"warm-up", pause},
 		{"steady", func() error { return nil }},
@@ -137,7 +156,11 @@ func (r *restartRun) takeSteps(ctx, running context.Context, began time.Time) er
 			return errors.Join(r.restart(ctx, last[0]), r.restart(ctx, last[1]), r.restart(ctx, last[2]))
 		}},
 		{"a zone restarts", func() error { return r.restart(ctx, zone...) }},
-	} {
+	}
+	if r.c.overload > 0 {
+		steps = append(steps, step{"an overload", func() error { return r.overload(running, requests, r.additional) }})
+	}
+	for _, step := range steps {
 		before, err := r.cpu()
 		if step.name == "start" {
 			before = 0
@@ -168,6 +191,7 @@ func (r *restartRun) beginStep() *stepResults {
 func (r *restartRun) awaitCalm(ctx context.Context, results *stepResults) error {
 	r.mu.Lock()
 	clear(results.calm)
+	results.done = time.Now()
 	r.mu.Unlock()
 	return r.server.await(ctx, "the recovery", func() (bool, error) {
 		r.mu.Lock()
@@ -195,9 +219,10 @@ func (r *restartRun) print(step string, results *stepResults, took, cpu time.Dur
 	if !r.tempo2 {
 		count = fmt.Sprint(results.slowest[growthCount].Milliseconds())
 	}
-	fmt.Fprintf(r.out, "| %s | %s | %.0f | %.0f | %s | %d of %d | %d of %d | %d | %s |\n", r.name, step, took.Seconds(),
-		perSecond, times, results.failedExports, results.exports, results.failedQueries, results.queries,
-		results.slowest[growthSearch].Milliseconds(), count)
+	fmt.Fprintf(r.out, "| %s | %s | %.0f | %.0f | %s | %d of %d | %d of %d | %d | %s | %.0f |\n",
+		r.name, step, took.Seconds(), perSecond, times,
+		results.failedExports, results.exports, results.failedQueries, results.queries,
+		results.slowest[growthSearch].Milliseconds(), count, max(results.troubled.Sub(results.done), 0).Seconds())
 }
 
 // cpu returns the CPU time of all processes so far.
@@ -237,16 +262,7 @@ func (r *restartRun) sendSteadily(ctx context.Context) (err error) {
 			return err
 		}
 		r.sent.Add(int64(request.Spans))
-		export := func(ctx context.Context, body []byte) (bool, error) {
-			_, err := distributor.postAs(ctx, r.server.tenant, body)
-			r.mu.Lock()
-			defer r.mu.Unlock()
-			r.step.exports++
-			if err != nil {
-				r.step.failedExports++
-			}
-			return true, err
-		}
+		export := func(ctx context.Context, body []byte) (bool, error) { return true, r.export(ctx, distributor, body) }
 		if err := persist(ctx, export, request.Body, new(atomic.Int64)); err != nil {
 			return err
 		}
@@ -255,13 +271,30 @@ func (r *restartRun) sendSteadily(ctx context.Context) (err error) {
 	}
 }
 
-// askSteadily starts a query each second, however long the earlier ones take.
-func (r *restartRun) askSteadily(ctx context.Context, group *errgroup.Group, path string) error {
-	for due := time.Now(); ; due = due.Add(time.Second) {
-		if err := waitUntil(ctx, due); err != nil {
-			return err
-		}
-		group.Go(func() error { return r.ask(ctx, path) })
+// export sends one request, and counts it.
+func (r *restartRun) export(ctx context.Context, distributor *server, body []byte) error {
+	began := time.Now()
+	_, err := distributor.postAs(ctx, r.server.tenant, body)
+	r.noteExport(err, time.Since(began))
+	return err
+}
+
+func (r *restartRun) noteExport(err error, took time.Duration) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.step.exports++
+	if err != nil {
+		r.step.failedExports++
+	}
+	if err != nil || took > calmTime {
+		r.step.noteTrouble()
+	}
+}
+
+// eachSecond calls start each second until ctx ends.
+func eachSecond(ctx context.Context, start func()) {
+	for due := time.Now(); waitUntil(ctx, due) == nil; due = due.Add(time.Second) {
+		start()
 	}
 }
 
@@ -279,7 +312,7 @@ func (r *restartRun) ask(ctx context.Context, path string) error {
 	results.queries, results.slowest[path] = results.queries+1, max(results.slowest[path], took)
 	results.calm[path]++
 	if problem != nil || took > calmTime {
-		results.calm[path] = 0
+		results.noteTrouble()
 	}
 	if problem != nil {
 		results.failedQueries++

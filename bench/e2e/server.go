@@ -147,6 +147,13 @@ func (s *server) stop() (err error) {
 	return err
 }
 
+// kill ends the processes at once.
+func (s *server) kill() {
+	for _, p := range s.processes {
+		p.kill()
+	}
+}
+
 // running returns a server for each process with one of the targets.
 func (s *server) running(targets ...string) (list []*server) {
 	for _, p := range s.processes {

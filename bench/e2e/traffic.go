@@ -3,21 +3,18 @@
 package main
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"math"
-	"net/http"
 	"net/netip"
+	"net/url"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/prometheus/common/expfmt"
-	"github.com/prometheus/common/model"
 	"golang.org/x/sync/errgroup"
 
 	"github.com/ringctl/ringctl/bench/internal/shapes"
@@ -30,9 +27,12 @@ metrics_generator_client: {grpc_client_config: {grpc_compression: ""}}
 querier: {frontend_worker: {grpc_client_config: {grpc_compression: ""}}}
 `
 
+// usualSearch finds as many traces as Grafana shows.
+var usualSearch = "/api/search?limit=20&q=" + url.QueryEscape("{ status = error }")
+
 const trafficHeader = "| cluster | load | compression | bytes a span: between processes | between zones " +
-	"| the same by the metric | one copy | gossip between zones, kB/s | CPU ms/s | exports: median ms | p99 ms |\n" +
-	"|---|---|---|---|---|---|---|---|---|---|---|\n"
+	"| the same by the metric | one copy | between zones, kB/s: queries | gossip " +
+	"| CPU ms/s | exports: median ms | p99 ms |\n|---|---|---|---|---|---|---|---|---|---|---|---|\n"
 
 // measureTraffic prints two rows for each cluster and load. It fails if a count is wrong, or if tempod's metric and the
 // kernel differ by more than a tenth.
@@ -54,11 +54,15 @@ func measureTraffic(ctx context.Context, c config, out io.Writer) error {
 		if err != nil {
 			return err
 		}
-		if cluster.tempo2 || cluster.tenants > 1 {
-			return fmt.Errorf("cluster %q: -traffic takes neither tempo2 nor tenants", text)
+		if cluster.tenants > 1 {
+			return fmt.Errorf("cluster %q: -traffic takes one tenant", text)
+		}
+		all := []string{"none", "zstd"}
+		if cluster.tempo2 {
+			all = []string{"its default"}
 		}
 		for _, load := range loads {
-			for compressions := range slices.Chunk([]string{"none", "zstd"}, atOnce) {
+			for compressions := range slices.Chunk(all, atOnce) {
 				if err := compareTraffic(ctx, c, cluster, compressions, load, out); err != nil {
 					return fmt.Errorf("%s, %s: %w", text, load.name, err)
 				}
@@ -104,7 +108,7 @@ func compareTraffic(
 	}
 	for _, r := range runs {
 		fmt.Fprintf(out, "| %s | %s | %s |%s\n", cluster.name, load.name, r.compression, r.cells())
-		if wire, metric := r.used.betweenZones, r.used.metric; math.Abs(metric-wire) > wire/10 {
+		if wire, metric := r.used.betweenZones, r.used.metric; !r.tempo2 && math.Abs(metric-wire) > wire/10 {
 			err = errors.Join(err, fmt.Errorf("the metric has %.0f bytes between zones, the kernel %.0f", metric, wire))
 		}
 	}
@@ -124,15 +128,15 @@ type trafficRun struct {
 
 // usage holds what a cluster has used since its start, or in some time.
 type usage struct {
-	betweenProcesses, betweenZones float64 // bytes of calls, by the kernel
-	metric, pushes, gossip         float64 // bytes between zones, by the metric; the first is without gossip
-	cpu                            time.Duration
+	betweenProcesses, betweenZones  float64 // bytes of calls, by the kernel
+	metric, pushes, queries, gossip float64 // bytes between zones, by the metric; the first is without gossip
+	cpu                             time.Duration
 }
 
 func (u usage) minus(v usage) usage {
 	return usage{
 		u.betweenProcesses - v.betweenProcesses, u.betweenZones - v.betweenZones,
-		u.metric - v.metric, u.pushes - v.pushes, u.gossip - v.gossip, u.cpu - v.cpu,
+		u.metric - v.metric, u.pushes - v.pushes, u.queries - v.queries, u.gossip - v.gossip, u.cpu - v.cpu,
 	}
 }
 
@@ -151,9 +155,13 @@ func (r *trafficRun) measure(ctx context.Context, exports []countedExport, began
 		r.took, err = r.sendEvenly(groupCtx, exports[half:], began)
 		return err
 	})
-	group.Go(func() error {
-		return r.repeat(groupCtx, growthCount, make([]time.Duration, r.c.growth.phase/time.Second))
-	})
+	paths := []string{usualSearch}
+	if !r.tempo2 { // its ingesters answer no metrics queries
+		paths = append(paths, growthCount)
+	}
+	for _, path := range paths {
+		group.Go(func() error { return r.repeat(groupCtx, path, make([]time.Duration, r.c.growth.phase/time.Second)) })
+	}
 	if err := group.Wait(); err != nil {
 		return err
 	}
@@ -162,6 +170,9 @@ func (r *trafficRun) measure(ctx context.Context, exports []countedExport, began
 		return err
 	}
 	r.used, r.measured, r.seconds = after.minus(before), r.spans-warm, time.Since(began).Seconds()
+	if r.tempo2 {
+		return nil
+	}
 	now := time.Now().Unix()
 	status, body, err := r.server.get(ctx, fmt.Sprintf("%s&start=%d&end=%d", growthCount, now-3600, now+600), "")
 	if problem := judge(shapes.Query{Kind: shapes.Count, Want: r.spans}, status, body, err); problem != "" {
@@ -223,26 +234,21 @@ func (r *trafficRun) usage(ctx context.Context) (u usage, err error) {
 
 // addMetric adds the bytes between zones that one process has counted.
 func (u *usage) addMetric(ctx context.Context, node *server) error {
-	status, body, err := node.get(ctx, "/metrics", "")
-	if err != nil || status != http.StatusOK {
-		return errors.Join(err, fmt.Errorf("status %d", status))
-	}
-	parser := expfmt.NewTextParser(model.UTF8Validation)
-	families, err := parser.TextToMetricFamilies(bytes.NewReader(body))
+	samples, err := node.metric(ctx, "tempod_network_bytes_total")
 	if err != nil {
 		return err
 	}
-	for _, m := range families["tempod_network_bytes_total"].GetMetric() {
-		labels, value := map[string]string{}, m.GetCounter().GetValue()
-		for _, l := range m.GetLabel() {
-			labels[l.GetName()] = l.GetValue()
-		}
+	for _, s := range samples {
+		labels, value := s.labels, s.value
 		switch {
 		case labels["peer_zone"] != "other":
 		case labels["purpose"] == "gossip":
 			u.gossip += value
 		case labels["purpose"] == "push":
 			u.pushes += value
+			u.metric += value
+		case labels["purpose"] == "query":
+			u.queries += value
 			u.metric += value
 		default:
 			u.metric += value
@@ -256,7 +262,7 @@ func (r *trafficRun) cells() string {
 	slices.Sort(r.took)
 	millis := func(percent int) float64 { return r.took[(len(r.took)-1)*percent/100].Seconds() * 1e3 }
 	u, spans := r.used, float64(r.measured)
-	return fmt.Sprintf(" %.0f | %.0f | %.0f | %.0f | %.0f | %.0f | %.1f | %.1f |",
+	return fmt.Sprintf(" %.0f | %.0f | %.0f | %.0f | %.0f | %.0f | %.0f | %.1f | %.1f |",
 		u.betweenProcesses/spans, u.betweenZones/spans, u.metric/spans, u.pushes/spans/remoteCopies,
-		u.gossip/1e3/r.seconds, u.cpu.Seconds()*1e3/r.seconds, millis(50), millis(99))
+		u.queries/1e3/r.seconds, u.gossip/1e3/r.seconds, u.cpu.Seconds()*1e3/r.seconds, millis(50), millis(99))
 }

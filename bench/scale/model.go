@@ -11,14 +11,18 @@ const (
 	bytesPerSpan   = 37.9
 	wireBytes      = 489 // of a span in an export
 	spansPerTrace  = 15
-	microsPerYard  = 26 // processor time of a yardstick per span, on a busy machine
 	receiveYards   = 0.51
 	storeYards     = 0.62
 	generatorYards = 0.38
 	mergeYards     = 0.25
 
-	copyBytes  = 77  // on the wire for a compressed copy of a span, with its share of the other calls
-	copyMicros = 6.6 // of CPU time to compress and decompress it
+	sustainedMicros = 41   // of CPU time for each span in three nodes that run all components and are kept busy
+	nodeYards       = 1.02 // that one such node takes
+	// microsPerYard turns the yardsticks of separate components into CPU time on the machine of those nodes.
+	microsPerYard = sustainedMicros / (replicas * nodeYards)
+
+	copyBytes  = 75  // on the wire for a compressed copy of a span
+	copyMicros = 4.3 // of CPU time to compress and decompress it
 	// distributorYards includes all that time, of which ingesters have the smaller part.
 	distributorYards = receiveYards + replicas*copyMicros/microsPerYard
 

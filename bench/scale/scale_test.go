@@ -32,9 +32,10 @@ func TestConstantsAreTheMeasuredOnes(t *testing.T) {
 	for _, want := range []string{
 		fmt.Sprintf("| replicated | %v | %v | | %v | %v |", receiveYards, storeYards, generatorYards, mergeYards),
 		fmt.Sprintf("| Kafka | %v | %v | %v | 0.50 | %v |", kafkaReceiveYards, storeYards, builderYards, kafkaMergeYards),
-		fmt.Sprintf("| 6:generators=1 | usual | zstd | 297 | %v |", (replicas-1)*copyBytes),
+		fmt.Sprintf("| 6 | usual | zstd | 269 | 173 | 173 | %v |", copyBytes),
 		fmt.Sprintf("%v µs for each copy", copyMicros),
-		fmt.Sprintf("to %v µs a span", microsPerYard),
+		fmt.Sprintf("%v µs of CPU time for each span", sustainedMicros),
+		fmt.Sprintf("| CPU, yardsticks | %v |", nodeYards),
 		fmt.Sprintf("%v bytes on disk", bytesPerSpan),
 		fmt.Sprintf("spans of %v bytes", wireBytes),
 		fmt.Sprintf("of durations | 7.8 (%v) |", queryMillis),
