@@ -55,7 +55,7 @@ func encodeRequest(q *query.Request, role Role) *peerpb.QueryRequest {
 		ViewTime: q.ViewTime, Split: encodeSplit(q.Split), Waits: uint32(q.Waits), MaxTraceBytes: int64(q.MaxTraceBytes),
 		Inputs:    mapValues(q.Inputs, func(ids []string) *peerpb.BlockList { return &peerpb.BlockList{Ids: ids} }),
 		OwnBlocks: q.OwnBlocks, Placement: encodePlacement(q.Placement), Late: encodeLateCheck(q.Late),
-		MayDecline: q.MayDecline, Open: encodeOpenCheck(q.Open), Locate: joinIDs(q.Locate),
+		MayDecline: q.MayDecline, Open: encodeOpenCheck(q.Open), Locate: joinIDs(q.Locate), Disk: q.Disk,
 	}
 	switch {
 	case q.TraceID != nil:
@@ -112,7 +112,7 @@ func decodeRequest(r *peerpb.QueryRequest) (*query.Request, error) {
 		ViewTime: r.GetViewTime(), Deletions: r.GetDeletions(), Waits: query.Waits(r.GetWaits()),
 		MaxTraceBytes: int(r.GetMaxTraceBytes()), Inputs: mapValues(r.GetInputs(), (*peerpb.BlockList).GetIds),
 		OwnBlocks: r.GetOwnBlocks(), Placement: decodePlacement(r.GetPlacement()), Late: decodeLateCheck(r.GetLate()),
-		MayDecline: r.GetMayDecline(), Open: decodeOpenCheck(r.GetOpen()),
+		MayDecline: r.GetMayDecline(), Open: decodeOpenCheck(r.GetOpen()), Disk: r.GetDisk(),
 	}
 	var err error
 	q.Locate, err = cutIDs(r.GetLocate())

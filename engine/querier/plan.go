@@ -76,6 +76,7 @@ type Replica struct {
 	// tokens have moved lately.
 	Split *query.Split
 	Moved bool
+	disk  uint64 // see [query.Request]
 	// share has the tokens for which the replica answers if traces are joined across write paths.
 	share []dedup.TokenRange
 }
@@ -88,6 +89,12 @@ type ReplicaKey struct {
 
 func (k ReplicaKey) compare(o ReplicaKey) int {
 	return cmp.Or(cmp.Compare(k.Role, o.Role), strings.Compare(k.ID, o.ID))
+}
+
+// at returns the same request for the process of a ring entry.
+func (r Replica) at(i *ring.Instance) Replica {
+	r.ID, r.Addr, r.disk = i.ID, i.Addr, i.Versions[ring.MarkDisk]
+	return r
 }
 
 func (r *Replica) key() ReplicaKey { return ReplicaKey{r.Role, r.ID} }
@@ -215,8 +222,7 @@ func (r *placed) planIngesters(
 		return alwaysCovered // none is healthy: reported above
 	}
 	for _, i := range healthy.Instances {
-		replica.ID, replica.Addr = i.ID, i.Addr
-		p.Replicas = append(p.Replicas, replica)
+		p.Replicas = append(p.Replicas, replica.at(i))
 	}
 	for _, i := range all.Instances() {
 		if !i.IsHealthy(ring.Read, all.Config().HeartbeatTimeout, now) {
@@ -287,8 +293,8 @@ func (r *placed) divideTokens(p *Plan, q *query.Request, template Replica, exclu
 		if !ok {
 			n = len(p.Replicas)
 			shares[to] = n
-			template.ID, template.Addr, template.Confirm, template.MayDecline = to.ID, to.Addr, !incomplete, !incomplete
-			p.Replicas = append(p.Replicas, template)
+			template.Confirm, template.MayDecline = !incomplete, !incomplete
+			p.Replicas = append(p.Replicas, template.at(to))
 		}
 		if declined(to) {
 			p.Replicas[n].MayDecline = false
@@ -421,8 +427,8 @@ func (r *placed) planLiveStores(
 		for _, i := range set.Instances {
 			if !asked[i.ID] {
 				asked[i.ID] = true
-				p.Replicas = append(p.Replicas, Replica{ID: i.ID, Addr: i.Addr, Role: peer.RoleLiveStore, View: view,
-					Placement: r.settings(peer.RoleLiveStore), Former: !inUse})
+				p.Replicas = append(p.Replicas, Replica{Role: peer.RoleLiveStore, View: view,
+					Placement: r.settings(peer.RoleLiveStore), Former: !inUse}.at(i))
 			}
 		}
 	}
@@ -490,8 +496,8 @@ func (r *placed) chooseOwner(p *Plan, q *query.Request, set partition.PartitionS
 			"recent spans of partition %d: %s may lack some: %v; see: ringctl partitions",
 			set.Partition, to.ID, x.Err))
 	}
-	replica := Replica{ID: to.ID, Addr: to.Addr, Role: peer.RoleLiveStore, Confirm: !incomplete, View: view,
-		Tokens: share, ReadsRecentBlocks: share != nil, Former: !r.at.InPartitions}
+	replica := Replica{Role: peer.RoleLiveStore, Confirm: !incomplete, View: view,
+		Tokens: share, ReadsRecentBlocks: share != nil, Former: !r.at.InPartitions}.at(to)
 	replica.Placement, replica.share = r.settings(peer.RoleLiveStore), share
 	replica.MayDecline = !incomplete && !declined(to)
 	if q.WholeTraces {

@@ -275,6 +275,6 @@ func (q *Querier) queryReplica(ctx context.Context, to Replica, req *query.Reque
 		}
 	}
 	part.Confirm, part.View, part.ViewTime, part.Split = to.Confirm, to.View, to.ViewTime, to.Split
-	part.Placement, part.MayDecline = to.Placement, to.MayDecline
+	part.Placement, part.MayDecline, part.Disk = to.Placement, to.MayDecline, to.disk
 	return q.replicas.Query(peer.To(ctx, to.ID), to.Addr, to.Role, &part)
 }

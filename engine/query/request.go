@@ -60,6 +60,11 @@ type Request struct {
 	// ViewTime is the last change of a partition's state that the querier knows, in Unix seconds, 0 for unknown. It tells
 	// rings apart that have the same View because a change was undone.
 	ViewTime int64
+	// Disk is the disk of the replica in the querier's ring, 0 for unknown. A replica that has returned on another disk
+	// responds as if it knew another ring, because the querier does not know yet that the earlier disk is absent.
+	//
+	// Not for use outside this module.
+	Disk uint64
 	// Placement has the other settings by which the querier has chosen the replica; nil for unknown.
 	Placement *Placement
 	// Deletions identifies the tenant's deletions that the response must honour; it is empty if there are none.

@@ -16,10 +16,12 @@ import (
 	"github.com/ringctl/ringctl/internal/clock"
 )
 
+var errOtherView error = gap.Gap{Code: gap.OtherView, Text: query.OtherView}
+
 // checkView returns an error if the querier has planned a request with other rings than this replica knows.
 func (r *Reconciler) checkView(q *query.Request) error {
 	if q.View != 0 && q.View != r.cfg.View() || q.ViewTime != 0 && r.cfg.ViewTime != nil && q.ViewTime < r.cfg.ViewTime() {
-		return gap.Gap{Code: gap.OtherView, Text: query.OtherView}
+		return errOtherView
 	}
 	if q.Placement == nil {
 		return nil
@@ -30,6 +32,11 @@ func (r *Reconciler) checkView(q *query.Request) error {
 	}
 	return nil
 }
+
+// NoteDisk tells the replica the mark of its disk, see [query.Request]. Call it before the first request.
+//
+// Not for use outside this module.
+func (r *Reconciler) NoteDisk(mark uint64) { r.disk = mark }
 
 // mayHold reports whether replicas of this role may hold recent spans for a request: this one or the querier knows that
 // they receive them, or they did so before the tenant moved to another write path.
@@ -43,6 +50,9 @@ func (r *Reconciler) mayHold(q *query.Request) bool {
 
 // missingPushes returns an error if spans that distributors have pushed may be missing for a request.
 func (r *Reconciler) missingPushes(ctx context.Context, q *query.Request) error {
+	if q.Disk != 0 && r.disk != 0 && q.Disk != r.disk { // the earlier disk may have had spans of any tenant
+		return errOtherView
+	}
 	mayHold := r.mayHold(q)
 	if err := r.checkView(q); err != nil && (mayHold || r.cfg.Follower != nil) {
 		return err

@@ -98,6 +98,7 @@ type Reconciler struct {
 	digests *digests
 	log     *slog.Logger
 	m       *counters
+	disk    uint64 // see NoteDisk
 	// bulk holds one value while many spans are copied. Several replicas have them, and one transfer is enough.
 	bulk chan struct{}
 	// turns do the same for smaller copies, by the hash of the tenant.

@@ -301,6 +301,7 @@ type QueryRequest struct {
 	Placement      *Placement            `protobuf:"bytes,22,opt,name=placement,proto3" json:"placement,omitempty"`
 	Late           *LateCheck            `protobuf:"bytes,23,opt,name=late,proto3" json:"late,omitempty"`
 	MayDecline     bool                  `protobuf:"varint,24,opt,name=may_decline,json=mayDecline,proto3" json:"may_decline,omitempty"` // query.Request.MayDecline
+	Disk           uint64                `protobuf:"fixed64,25,opt,name=disk,proto3" json:"disk,omitempty"`                              // the disk of the replica as the caller knows it, 0 for unknown
 	Open           *OpenCheck            `protobuf:"bytes,40,opt,name=open,proto3" json:"open,omitempty"`
 	Locate         []byte                `protobuf:"bytes,41,opt,name=locate,proto3" json:"locate,omitempty"`   // query.Request.Locate, with 16 bytes for each trace
 	Ticket         uint64                `protobuf:"fixed64,30,opt,name=ticket,proto3" json:"ticket,omitempty"` // a random number that the requests of one query to several replicas share; 0 for none
@@ -521,6 +522,13 @@ func (x *QueryRequest) GetMayDecline() bool {
 		return x.MayDecline
 	}
 	return false
+}
+
+func (x *QueryRequest) GetDisk() uint64 {
+	if x != nil {
+		return x.Disk
+	}
+	return 0
 }
 
 func (x *QueryRequest) GetOpen() *OpenCheck {
@@ -3289,7 +3297,7 @@ const file_peer_proto_rawDesc = "" +
 	"\n" +
 	"shard_size\x18\x04 \x01(\x03R\tshardSize\x12\x1a\n" +
 	"\breceives\x18\x05 \x01(\bR\breceives\"\x0e\n" +
-	"\fPushResponse\"\x8b\t\n" +
+	"\fPushResponse\"\x9f\t\n" +
 	"\fQueryRequest\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12)\n" +
 	"\x04role\x18\x02 \x01(\x0e2\x15.ringctl.peer.v1.RoleR\x04role\x12\x16\n" +
@@ -3318,7 +3326,8 @@ const file_peer_proto_rawDesc = "" +
 	"\tplacement\x18\x16 \x01(\v2\x1a.ringctl.peer.v1.PlacementR\tplacement\x12.\n" +
 	"\x04late\x18\x17 \x01(\v2\x1a.ringctl.peer.v1.LateCheckR\x04late\x12\x1f\n" +
 	"\vmay_decline\x18\x18 \x01(\bR\n" +
-	"mayDecline\x12.\n" +
+	"mayDecline\x12\x12\n" +
+	"\x04disk\x18\x19 \x01(\x06R\x04disk\x12.\n" +
 	"\x04open\x18( \x01(\v2\x1a.ringctl.peer.v1.OpenCheckR\x04open\x12\x16\n" +
 	"\x06locate\x18) \x01(\fR\x06locate\x12\x16\n" +
 	"\x06ticket\x18\x1e \x01(\x06R\x06ticket\x1aU\n" +

@@ -23,6 +23,7 @@ import (
 // Replica is the replica whose disk an [Own] describes.
 type Replica interface {
 	Redundancy() replica.Redundancy
+	NoteDisk(mark uint64)
 	NoteAbsent(id, zone string)
 	CopyAbsentShares()
 	CaughtUp() error
@@ -86,6 +87,7 @@ func (r *Register) Keep(cfg OwnConfig) *Own {
 	if err != nil {
 		r.log.Warn("cannot store the ID of the disk, so the next start will look like a new disk", "err", err)
 	}
+	cfg.Replica.NoteDisk(holders.Marks(&o.record)[ring.MarkDisk])
 	r.mu.Lock()
 	if last := r.records[o.record.Disk]; last != nil {
 		o.record.Copies, o.record.ZoneAware, o.record.KeysPercent = last.Copies, last.ZoneAware, last.KeysPercent

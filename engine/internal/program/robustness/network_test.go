@@ -19,15 +19,16 @@ type network struct {
 	mu       sync.Mutex
 	changed  chan struct{} // is closed and replaced when a fault begins or ends
 	ports    map[netip.AddrPort]*listener
-	sides    map[netip.Addr]int  // hosts on different sides cannot talk; side 0 talks to all
-	dark     map[netip.Addr]bool // machines without power, which do not even refuse a connection
+	sides    map[netip.Addr]int       // hosts on different sides cannot talk; side 0 talks to all
+	dark     map[netip.Addr]bool      // machines without power, which do not even refuse a connection
+	gossipAt map[netip.Addr]time.Time // gossip for a machine arrives no earlier
 	lastPort uint16
 }
 
 func newNetwork() *network {
 	return &network{
 		changed: make(chan struct{}), ports: map[netip.AddrPort]*listener{},
-		sides: map[netip.Addr]int{}, dark: map[netip.Addr]bool{},
+		sides: map[netip.Addr]int{}, dark: map[netip.Addr]bool{}, gossipAt: map[netip.Addr]time.Time{},
 	}
 }
 
@@ -242,7 +243,11 @@ func (c *conn) Write(p []byte) (int, error) {
 		return 0, err
 	}
 	if len(p) > 0 && !c.peer.closed {
-		c.peer.incoming = append(c.peer.incoming, segment{append([]byte(nil), p...), time.Now().Add(latency)})
+		arrives := time.Now().Add(latency)
+		if c.addr.Port() == gossipPort || c.peer.addr.Port() == gossipPort {
+			arrives = later(arrives, c.host.gossipAt[c.peer.host.ip])
+		}
+		c.peer.incoming = append(c.peer.incoming, segment{append([]byte(nil), p...), arrives})
 		c.peer.wake()
 	}
 	return len(p), nil

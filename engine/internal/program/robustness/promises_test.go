@@ -58,17 +58,6 @@ type promises struct {
 	needsOperator bool
 }
 
-// gossipTime is the time within which all processes learn of a new ring entry.
-const gossipTime = 2 * time.Second
-
-// mayNotKnowNewDisks reports whether a request has met a case of docs/reference/exact-results.md: more disks are lost
-// than the cluster can bear, and an empty one has begun to serve only just now.
-func (w *world) mayNotKnowNewDisks(r request) bool {
-	return w.promises.needsOperator && slices.ContainsFunc(w.promises.wiped, func(n *node) bool {
-		return n.condition == running && r.to.Sub(n.backAt) < gossipTime
-	})
-}
-
 // holds reports whether a request was certain to succeed.
 func (p *promises) holds(kind int, r request) bool {
 	return !p.suspended[kind] && !p.from[kind].After(r.from)

@@ -131,7 +131,7 @@ func (w *world) compare(n *node, q query, r request, got map[string]int) {
 		}
 	}
 	for _, key := range slices.Sorted(maps.Keys(want)) {
-		if got[key] < want[key].required && !w.mayNotKnowNewDisks(r) {
+		if got[key] < want[key].required {
 			w.violate(ruleComplete, "%s at %s has %d spans of %s, want at least %d",
 				q.what, n.name, got[key], key, want[key].required)
 		}

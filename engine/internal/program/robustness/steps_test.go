@@ -21,6 +21,8 @@ var stepKinds = map[string]func(*world, step){
 	"bucket":     (*world).setBucket, // CONDITION: up, down, hangs, slow or flaky
 	"lose-block": (*world).loseBlock, // NAME: removes the newest block that has spans of the export
 
+	"delay-gossip": (*world).delayGossip, // TIME NODE…: gossip for the nodes waits, but all other calls arrive
+
 	"restart":    (*world).restart,      // NODE…: restarts each node in turn, when can-stop allows that
 	"replace":    (*world).replace,      // NODE…: the same onto empty disks, if each span has three copies
 	"drain":      (*world).drain,        // NODE: drains an ingester, and removes it with its disk
@@ -136,6 +138,14 @@ func (w *world) split(s step) {
 		}
 	})
 	w.reassess()
+}
+
+func (w *world) delayGossip(s step) {
+	d, err := time.ParseDuration(s[1])
+	w.must(err)
+	for _, n := range w.named(s, running) {
+		w.network.change(func() { w.network.gossipAt[n.ip] = time.Now().Add(d) })
+	}
 }
 
 func (w *world) setBucket(s step) {
