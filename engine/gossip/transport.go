@@ -317,28 +317,16 @@ func (t *transport) PacketCh() <-chan *memberlist.Packet { return t.packets }
 func (t *transport) StreamCh() <-chan net.Conn { return t.streams }
 
 // WriteTo implements memberlist.Transport. Like a datagram, a packet that cannot be sent is dropped without an error.
-// A destination that does not respond occupies at most one writer, so it cannot block the others.
 func (t *transport) WriteTo(b []byte, addr string) (time.Time, error) {
 	now := time.Now()
-	if !t.reserve(addr) {
+	release, ok := t.admitWrite(addr)
+	if !ok {
 		t.metrics.packetsDropped.Inc()
-		return now, nil
-	}
-	timer := time.NewTimer(t.timeouts.acquire)
-	defer timer.Stop()
-	select {
-	case t.writers <- struct{}{}:
-	case <-timer.C:
-		t.metrics.packetsDropped.Inc()
-		t.release(addr)
 		return now, nil
 	}
 	payloads := wire.Outgoing(b, t.label, t.algorithm)
 	go func() { // Shutdown waits for t.writes, which release counts down
-		defer func() {
-			<-t.writers
-			t.release(addr)
-		}()
+		defer release()
 		for _, p := range payloads {
 			err := t.write(p, addr)
 			t.recordResult(addr, err)
@@ -351,41 +339,6 @@ func (t *transport) WriteTo(b []byte, addr string) (time.Time, error) {
 		}
 	}()
 	return now, nil
-}
-
-// reserve registers a write to addr and reports whether it may start; release must follow.
-func (t *transport) reserve(addr string) bool {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if t.closed || t.failing[addr] && t.writing[addr] > 0 {
-		return false
-	}
-	t.writing[addr]++
-	t.writes.Add(1)
-	return true
-}
-
-func (t *transport) release(addr string) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if t.writing[addr]--; t.writing[addr] <= 0 {
-		delete(t.writing, addr)
-	}
-	t.writes.Done()
-}
-
-// recordResult remembers whether the last write to addr succeeded.
-func (t *transport) recordResult(addr string, err error) {
-	if err == nil {
-		t.silence.notePacket()
-	}
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if err != nil {
-		t.failing[addr] = true
-	} else {
-		delete(t.failing, addr)
-	}
 }
 
 func (t *transport) write(payload []byte, addr string) error {

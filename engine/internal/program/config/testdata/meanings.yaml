@@ -360,7 +360,7 @@ gossip.Config:
   bind_port: The gossip port.
   packet_dial_timeout: Timeout of connecting to a node to send a packet.
   packet_write_timeout: Timeout of sending a packet.
-  max_concurrent_writes: Packets that are sent at once.
+  max_concurrent_writes: Packets that are sent at once, apart from those for nodes that have not responded for 100 ms.
   acquire_writer_timeout: Time after which a packet that waits to be sent is dropped.
   tls_enabled: Use the TLS keys of this block for gossip, instead of the tls block.
 gossip.TLS:
