@@ -13,10 +13,13 @@ import (
 // AwayDisks returns the disks of tempod that may have spans outside the bucket and do not serve, sorted by name. The
 // processes report them from their records, so the list includes replicas that no ring has.
 func (p *Probes) AwayDisks() []ringapi.Absence {
-	byDisk := map[string]ringapi.Absence{}
+	byDisk, replaced := map[string]ringapi.Absence{}, p.replacedDisks()
 	for _, process := range p.Processes {
 		for i := 0; process.Report != nil && i < len(process.Report.Absent); i++ {
 			a := process.Report.Absent[i]
+			if replaced[a.Disk] { // also if gossip has not told this process yet
+				a.Name, a.InRing = a.Instance+"@"+a.Disk, false
+			}
 			a.Name, a.Instance, a.Ring = Printable(a.Name), Printable(a.Instance), Printable(a.Ring)
 			a.Disk, a.Zone = Printable(a.Disk), Printable(a.Zone)
 			// Processes differ for a moment. Queries fail if any of them needs the disk.
@@ -28,6 +31,20 @@ func (p *Probes) AwayDisks() []ringapi.Absence {
 	return slices.SortedFunc(maps.Values(byDisk), func(a, b ringapi.Absence) int {
 		return cmp.Or(strings.Compare(a.Name, b.Name), strings.Compare(a.Disk, b.Disk))
 	})
+}
+
+// replacedDisks returns the disks whose instances say themselves that they are back with another disk. That outranks
+// the ring entry in any other view, which may still be the entry of the earlier process.
+func (p *Probes) replacedDisks() map[string]bool {
+	disks := map[string]bool{}
+	for _, process := range p.Processes {
+		for i := 0; process.Report != nil && i < len(process.Report.Absent); i++ {
+			if a := &process.Report.Absent[i]; a.Name != a.Instance && slices.Contains(process.Instances, a.Instance) {
+				disks[a.Disk] = true
+			}
+		}
+	}
+	return disks
 }
 
 // Absent returns the disks that have left their ring with spans, and that no operator has forgotten. ringName selects
@@ -46,7 +63,7 @@ func (s *Snapshot) hasEntryOf(a *ringapi.Absence) bool {
 	}
 	_, listed := r.Instance(a.Instance)
 	entry := s.Desc(r.Key).Instances[a.Instance]
-	return listed && holders.DiskOf(&entry) == a.Disk
+	return listed && holders.DiskOf(&entry) == a.Disk && !s.Probes().replacedDisks()[a.Disk]
 }
 
 // AbsentLines describes [Snapshot.Absent] in at most two sentences.
