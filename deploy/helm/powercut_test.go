@@ -77,6 +77,8 @@ func TestAllPodsAreKilled(t *testing.T) {
 		t.Fatal(err)
 	}
 	awaitRingctl(t, release, works, "status")
+	// Two copies were enough for the acknowledgement, but the doctor should name three disks.
+	awaitRingctl(t, release, `(?s)(ingester-\d +3.*){3}`, "lookup", l.acked[0], "--find")
 
 	kubectl(t, "delete", "persistentvolumeclaims", "-l", pods, "--wait=false")
 	killAll()
