@@ -32,6 +32,8 @@ const (
 	// ReasonUploadsStalled means that the data of an instance does not reach the bucket. It refuses a stop that would
 	// destroy the disk, and is a limit of any other stop.
 	ReasonUploadsStalled ReasonCode = "uploads-stalled"
+	// ReasonOutdated means that counts need the instance, because another one is back from a long outage.
+	ReasonOutdated ReasonCode = "spans-outdated"
 	// ReasonQueriesFail means that query-frontends report failed queries, whatever the rings say.
 	ReasonQueriesFail ReasonCode = "queries-failing"
 	// ReasonSpansLost means that queries about some time fail, because a process has lost spans of that time.

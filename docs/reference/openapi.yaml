@@ -2646,6 +2646,12 @@ components:
           type: string
         otlpHttpPort:
           type: integer
+        outdatedIn:
+          items:
+            type: string
+          type:
+            - "null"
+            - array
         phases:
           additionalProperties: false
           properties:

@@ -1,9 +1,7 @@
 package recent
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -93,21 +91,6 @@ func (h *head) appendArrivals(dst []Arrival, first int) []Arrival {
 // from the bucket. Config.KeepLocal may be shorter.
 const visibleAfter = 5 * time.Minute
 
-// ErrOutdated reports spans that stayed here for much longer than usual, because the process or the bucket was down. Other
-// replicas may have put their copies into blocks that are no longer recent, so queries would count them twice. The error ends
-// when every querier reads these spans from the bucket.
-var ErrOutdated = errors.New("it holds spans from before a long outage that queriers do not read from the bucket yet")
-
-// isOutdated reports whether spans that arrived at a time, in Unix ns, are outdated if they are uploaded at another.
-func (s *Store) isOutdated(arrival int64, upload time.Time) bool {
-	return s.cfg.Upload != nil && upload.Sub(time.Unix(0, arrival)) > s.cfg.MaxAge+max(s.cfg.KeepLocal/2, time.Minute)
-}
-
-// HasOutdated reports whether [ErrOutdated] applies to spans of a tenant.
-func (s *Store) HasOutdated(tenantID string) bool {
-	return slices.ContainsFunc(s.arrivedSince(tenantID, time.Unix(0, 0)), func(a arrived) bool { return a.outdated })
-}
-
 // arrived is a segment with the first row that may have arrived since a time.
 type arrived struct {
 	columnar.Segment
@@ -165,8 +148,7 @@ func (s *Store) arrivedSince(tenantID string, since time.Time) []arrived {
 		if b.newest < since.UnixNano() || !s.isCompared(b, now) {
 			continue
 		}
-		outdated := s.isOutdated(cmp.Or(b.meta.Received, b.meta.Created).UnixNano(), cmp.Or(b.uploaded, now))
-		out = append(out, arrived{block: b, outdated: outdated})
+		out = append(out, arrived{block: b, outdated: s.isOutdatedBlock(b, now)})
 	}
 	return out
 }

@@ -49,6 +49,8 @@ type Node struct {
 	// Absent are the disks with spans that its queries cannot read. KeepsRecords says that the list covers all rings.
 	Absent       []Absence `json:"absent,omitempty"`
 	KeepsRecords bool      `json:"keepsRecords,omitempty"`
+	// OutdatedIn names the rings in which it holds spans from before a long outage. Other replicas count in its place.
+	OutdatedIn []string `json:"outdatedIn,omitempty"`
 	// FillingDisks are those of its disks that are full, or will be within three days.
 	FillingDisks []Disk `json:"fillingDisks,omitempty"`
 	// Risks lists conditions that will cost data or stop the process from working.

@@ -84,6 +84,7 @@ func (e *Engine) describeNode(settings string, leases []ringapi.Lease) ringapi.N
 	}
 	n.CannotStore, n.Traffic, n.LostSpans = e.cannotStore(), e.failingTraffic(), e.lostSpans()
 	n.FillingDisks, n.Risks, n.Absent = e.fillingDisks(), e.currentRisks(time.Now()), e.absentReplicas()
+	n.OutdatedIn = e.ringsWithOutdatedSpans()
 	if e.distributor != nil {
 		n.Admission = e.distributor.Admission()
 	}

@@ -178,6 +178,17 @@ func (e *Engine) recentSpans(ctx context.Context, tenantID string, id trace.ID) 
 	return out, nil
 }
 
+// ringsWithOutdatedSpans returns [ringapi.Node].OutdatedIn.
+func (e *Engine) ringsWithOutdatedSpans() (rings []string) {
+	if r := e.replicas[peer.RoleIngester]; r != nil && r.Store().HasAnyOutdated() {
+		rings = append(rings, config.RingIngester)
+	}
+	if r := e.replicas[peer.RoleLiveStore]; r != nil && r.Store().HasAnyOutdated() {
+		rings = append(rings, config.RingLiveStore)
+	}
+	return rings
+}
+
 // addReplica registers a replica. Its service starts before those of its rings and stops after them.
 func (e *Engine) addReplica(name string, role peer.Role, r *replica.Replica, component peer.Replica) {
 	e.replicas[role], e.components[role] = r, component
