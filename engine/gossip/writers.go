@@ -6,8 +6,8 @@ import (
 )
 
 // Each packet needs its own connection, and [Config].MaxConcurrentWrites limits how many are sent at once. A machine
-// without power, or the address of a deleted pod, lets a connection wait for the whole dial timeout. If such writes kept
-// their writers, three silent members would stop all gossip of a node until memberlist takes them for dead.
+// without power, or the address of a deleted pod, lets a connection wait for the whole dial timeout. If such writes
+// kept their writers, three silent members would stop all gossip of a node until memberlist takes them for dead.
 
 // stalledAfter is the time after which a write goes on without its writer. It is below the default time for which the
 // next packet waits.
