@@ -164,7 +164,7 @@ func (c *Client) dial(addr string) (*conn, error) {
 	opened := &conn{addr: addr, wire: c.wire, used: time.Now()}
 	cc, err := grpc.NewClient("passthrough:///"+addr,
 		grpc.WithTransportCredentials(counting{c.creds, &opened.ledger}), c.dialer,
-		grpc.WithChainUnaryInterceptor(c.nameCluster, opened.compress, opened.count),
+		grpc.WithChainUnaryInterceptor(c.nameCluster, repeatIfBroken, opened.compress, opened.count),
 		grpc.WithNoProxy(), // HTTPS_PROXY is the way out of the network, such as to the bucket
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(maxMessage), grpc.MaxCallSendMsgSize(maxMessage)),
 		grpc.WithInitialWindowSize(1<<20), grpc.WithInitialConnWindowSize(8<<20), grpc.WithWriteBufferSize(pushBuffer),
