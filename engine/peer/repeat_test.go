@@ -30,7 +30,6 @@ func (c brittleConn) Write(p []byte) (int, error) {
 
 // countingReplica counts its calls, and ends them with an error unless that is nil.
 type countingReplica struct {
-	replicaStub
 	calls atomic.Int32
 	err   error
 }
