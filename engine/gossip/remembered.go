@@ -63,9 +63,12 @@ func (c *Cluster) rememberMembers(ctx context.Context) {
 	}
 }
 
-// joinRemembered joins a remembered member, and reports whether it has found one. The addresses may have gone to other
-// clusters since, and no operator has named them. So it joins only a node that shows the ID of this cluster's bucket.
-func (c *Cluster) joinRemembered(ctx context.Context) bool {
+// joinRemembered joins the remembered members, and reports whether it has found one. One member is not enough, because
+// after a restart of everything, they may have formed several groups that know nothing of each other.
+//
+// The addresses may have gone to other clusters since, and no operator has named them. So it joins only a node that
+// shows the ID of this cluster's bucket.
+func (c *Cluster) joinRemembered(ctx context.Context) (joined bool) {
 	if c.cfg.Memory == nil || c.kin == nil {
 		return false
 	}
@@ -83,12 +86,14 @@ func (c *Cluster) joinRemembered(ctx context.Context) bool {
 		}()
 	}
 	for range addrs {
-		if addr := <-found; addr != "" {
-			if n, _ := c.ml.Join([]string{addr}); n > 0 { // after an error, the next address is tried
-				c.log.Info("gossip: no seed has responded; joined through a member that the last process knew", "addr", addr)
-				return true
-			}
+		addr := <-found
+		if addr == "" || (joined && slices.Contains(c.otherMembers(), addr)) {
+			continue
+		}
+		if n, _ := c.ml.Join([]string{addr}); n > 0 { // after an error, the next address is tried
+			c.log.Info("gossip: no seed has responded; joined through a member that the last process knew", "addr", addr)
+			joined = true
 		}
 	}
-	return false
+	return joined
 }

@@ -45,3 +45,16 @@ func TestTheOnlySeedRejoinsThroughARememberedMember(t *testing.T) {
 		})
 	}
 }
+
+// While the only seed was down, two nodes have started that know nothing of each other.
+func TestTheOnlySeedJoinsAllGroupsThatItRemembers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		nw, cfg := simLAN(t), identityConfig("a", "10.0.0.1", "X", []string{"1"})
+		start(t, identityConfig("b", "10.0.0.2", "X", []string{"2"}), host{nw, "10.0.0.2"})
+		start(t, identityConfig("c", "10.0.0.3", "X", []string{"3"}), host{nw, "10.0.0.3"})
+		cfg.Memory = &savedMembers{addrs: []string{"10.0.0.2:7946", "10.0.0.3:7946"}}
+		if got := len(start(t, cfg, host{nw, "10.0.0.1"}).Members()); got != 3 {
+			t.Errorf("got %d members at the start, want 3", got)
+		}
+	})
+}
