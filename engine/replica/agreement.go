@@ -153,6 +153,8 @@ func (c *core) vouch(l *link, f *findings, of *confirmation, now time.Time) erro
 	case standing != nil:
 	case l.agreement.exceptDebt && c.owes(l, of.tenant, of.wanted):
 		return errUndecided
+	case l.agreement.made >= peerTime(f.GetEarliest()):
+		// The other replica may have stopped offering a block of the survey before this later agreement was made.
 	case !l.agreement.exceptDebt && of.epoch == c.epoch:
 		c.cover(c.share, of.tenant, f.GetBlocks()[l.id].GetIds(), now)
 	}
