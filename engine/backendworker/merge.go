@@ -109,7 +109,7 @@ func (w *Worker) nextOf(suits func(*compactor.Job) bool) (compactor.Job, bool) {
 			w.setPlanned(t, scanned)
 		}
 		for _, j := range jobs {
-			if suits(&j) && w.reserve(&j, now) {
+			if suits(&j) && w.reserveIfCurrent(&j, now) {
 				return j, true
 			}
 		}

@@ -53,6 +53,21 @@ func (w *Worker) reserve(j *compactor.Job, now time.Time) bool {
 	return true
 }
 
+// reserveIfCurrent is reserve for a job that another goroutine may have finished since it was planned. That goroutine
+// reads the list again before it releases the job, so the list shows it.
+func (w *Worker) reserveIfCurrent(j *compactor.Job, now time.Time) bool {
+	if !w.reserve(j, now) {
+		return false
+	}
+	if j.Current(w.tenantBlocks(j.Tenant).Metas()) {
+		return true
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.release(j)
+	return false
+}
+
 // release ends the reservation of a job, and wakes the loops that may have waited for it. The caller holds mu.
 func (w *Worker) release(j *compactor.Job) {
 	inputs := idsOf(j.Inputs)
