@@ -36,7 +36,8 @@ type Team interface {
 // ErrOccupied says that a worker has no time for an offered job. Not for use outside this module.
 var ErrOccupied = errors.New("the backend worker is occupied")
 
-// idleWithin is how long an offer waits for a merge loop. A loop that has just ended a job first looks for its own.
+// An offer waits up to idleWithin for a merge loop, because a loop that has just ended a job first looks for another
+// job of its own worker.
 const idleWithin = time.Second
 
 // offerPauses separate the offers to a worker that has not run the last ones.
