@@ -20,7 +20,9 @@ page.on('pageerror', (e) => problems.push(e.stack));
 page.on('dialog', (d) => problems.push(`a dialog: ${d.message()}`) && d.dismiss());
 page.on('request', (r) => [base, limited].some((ours) => r.url().startsWith(ours)) || problems.push(`a request for ${r.url()}`));
 
-const loaded = () => page.waitForSelector('#view[aria-busy=false]', { state: 'attached' });
+const shown = () => page.waitForSelector('#view[aria-busy=false]', { state: 'attached' });
+// The origin arrives after its view, and moves everything below it.
+const loaded = () => page.waitForSelector('#view[aria-busy=false]:not(:has([data-later]))', { state: 'attached' });
 const open = (address) => page.goto(address).then(loaded);
 const follow = (name) => page.getByRole('link', { name, exact: true }).first().click().then(loaded);
 const click = (selector) => page.locator(selector).first().click().then(loaded);
@@ -43,12 +45,14 @@ async function signIn(tenant, token) {
   await enter('#token', token);
 }
 
-/** Drags in a chart between two points, given as shares of its size. */
-async function drag(title, [x0, y0], [x1, y1]) {
+/** Drags in a chart between two points, given as shares of its size. meanwhile runs while the button is down. */
+async function drag(title, [x0, y0], [x1, y1], meanwhile) {
   const plot = page.locator('.chart', { hasText: title }).first().locator('.plot');
   const { x, y, width, height } = await plot.boundingBox();
   await page.mouse.move(x + x0 * width, y + y0 * height);
   await page.mouse.down();
+  await meanwhile?.();
+  assert.equal((await plot.boundingBox()).y, y, `the chart ${title} has moved during a drag`);
   await page.mouse.move(x + x1 * width, y + y1 * height);
   await page.mouse.up().then(loaded);
 }
@@ -120,7 +124,7 @@ const scenarios = {
 
   async 'lists, sorts and filters services without waiting for the origin'() {
     await page.route('**/api/page?view=origin*', () => {});
-    await open(`${base}/`);
+    await page.goto(`${base}/`).then(shown);
     await shows('#origins', 'Searching');
     await page.getByRole('button', { name: 'Service', exact: true }).click();
     await shows('tbody tr', 'accounts');
@@ -181,7 +185,7 @@ const scenarios = {
     await shows('.summary', 'that took more than');
     await shows('.condition', '"eu-west"');
     await page.goBack();
-    await page.locator('.wide').waitFor();
+    await page.locator('.wide').waitFor().then(loaded);
     await drag('Rate', [0.66, 0.5], [0.99, 0.5]);
     await shows('.condition', 'resource.service.version = "2.4.1"');
     const [link, summary] = [page.url(), await text('.summary')];
@@ -197,6 +201,20 @@ const scenarios = {
     await open(`${base}/?from=3h&service=catalog&operation=GetProducts`);
     await follow('failed');
     await shows('.empty', 'Nothing stands out');
+  },
+
+  async 'moves no chart during a drag'() {
+    const origin = '**/api/page?*view=origin*';
+    const asked = new Promise((resolve) => page.route(origin, resolve));
+    await page.goto(`${base}/?service=payment`).then(shown);
+    const route = await asked;
+    const response = await route.fetch();
+    await drag('Distribution', [0.6, 0.02], [0.99, 0.4], async () => {
+      await route.fulfill({ response });
+      await page.locator('#origins:not(:has(.queries:empty))').waitFor(); // the page has read the response
+    });
+    await shows('.summary', 'that took more than');
+    await page.unroute(origin);
   },
 
   async 'keeps an environment from one view to the next'() {
@@ -339,7 +357,7 @@ for (const [name, run] of Object.entries(scenarios)) {
     assert.deepEqual(problems.splice(0), []);
     console.log(`ok ${name}`);
   } catch (error) {
-    console.log(`NOT ${name}: ${error.stack}\n${problems.join('\n')}\n${page.url()}\n${await text('main')}`);
+    console.log(`${await text('main')}\n${page.url()}\n${problems.join('\n')}\nNOT ${name}: ${error.stack}`);
     process.exitCode = 1;
     break; // the later ones need its token
   }

@@ -92,6 +92,16 @@ function request(path, signal, accept = '*/*') {
 }
 
 /**
+ * Waits until the pointer is not pressed in the view. New content would move the chart under a drag, or the link under
+ * a click.
+ * @param {AbortSignal} signal
+ */
+async function pointerReleased(signal) {
+  while (view.matches(':active')) await new Promise(requestAnimationFrame);
+  signal.throwIfAborted();
+}
+
+/**
  * Replaces a part that the view has not waited for with the part of the same ID in another view.
  * @type {(part: HTMLElement, signal: AbortSignal) => Promise<void>}
  */
@@ -100,6 +110,7 @@ async function loadLater(part, signal) {
     const { content, reason } = await requestView(part.dataset.later ?? '', signal, part.querySelector('.queries'));
     const loaded = content.getElementById(part.id);
     if (!loaded) throw new Error(content.querySelector('.problem')?.textContent ?? reason);
+    await pointerReleased(signal);
     part.className = loaded.className;
     part.replaceChildren(...content.querySelectorAll('.partial'), ...loaded.childNodes);
     document.dispatchEvent(new Event('part'));
@@ -191,6 +202,7 @@ async function load(isRefresh) {
   };
   try {
     const { status, content, reason } = await requestView(location.search, signal, byId('queries'), showInterim);
+    await pointerReleased(signal);
     const state = content.getElementById('state');
     if (state && isRefresh && isOccupied()) {
       refreshes = true;
