@@ -124,6 +124,9 @@ func (c *core) advanceBackfill(b *backfill, o outcome) {
 	case o.err != nil:
 		b.step, b.err = step{}, b.step.explain(o.err)
 		return
+	case !b.link.hasDebt(): // a survey has shown meanwhile that nothing is left to copy
+		b.step = step{}
+		return
 	case b.step.kind == stepCopy:
 		b.link.copiedTokens(b.step.tenant, b.step.tokens)
 	}
