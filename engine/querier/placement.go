@@ -26,6 +26,9 @@ type Placement struct {
 	InPartitions, Pushed bool
 	// PathChanged says that replicas of the other role may have spans that are in no listed block yet.
 	PathChanged bool
+	// WasPushed says that Pushed was set so recently that live-stores may have such spans outside the listed blocks.
+	// Not for use outside this module.
+	WasPushed bool
 }
 
 // placed plans one request.
@@ -58,11 +61,11 @@ func (r *placed) needs(role peer.Role) bool {
 func (r *placed) settings(role peer.Role) *query.Placement {
 	p := &query.Placement{Process: cmp.Or(r.ID, "the querier")}
 	if role == peer.RoleLiveStore { // the owners of a partition share all its spans, whatever the other settings are
-		p.Receives = r.at.InPartitions && r.at.Pushed
+		p.Receives = (r.at.InPartitions && r.at.Pushed) || r.at.WasPushed
 		return p
 	}
 	p.Factor, p.ZoneAware = r.at.Ingesters.PublishedFactor(), r.at.Ingesters.Config().ZoneAwareness
-	p.ShardSize, p.Receives = max(r.at.ShardSize, 0), !r.at.InPartitions
+	p.ShardSize, p.Receives = max(r.at.ShardSize, 0), r.needs(role)
 	return p
 }
 

@@ -155,6 +155,9 @@ func (q *Querier) round(
 	r.mayAbandon = mayAbandon
 	ctx = peer.WithTicket(ctx, rand.Uint64())
 	responses := r.queryAll(ctx, plan.Replicas, func(int) bool { return true })
+	if !r.endedByDecline {
+		r.recheckFormerPath(ctx, responses)
+	}
 	if r.endedByDecline {
 		return r
 	}

@@ -8,6 +8,7 @@ type Placement struct {
 	Factor    int
 	ZoneAware bool
 	ShardSize int
-	// Receives says that distributors send the tenant's spans to replicas of the called role.
+	// Receives says that distributors send the tenant's spans to replicas of the called role, or have done so lately. A
+	// replica without any span of the tenant must then check whether it has missed some.
 	Receives bool
 }

@@ -35,6 +35,7 @@ func (s *sim) query(v view, kind int, id trace.ID) {
 	at := querier.Placement{
 		Ingesters: v.ring, Shard: v.shard(), LiveStores: v.liveStores, Partitions: v.partitions,
 		InPartitions: v.settings.partitioned, Pushed: true, PathChanged: v.settings.pathChanged,
+		WasPushed: v.settings.pathChanged,
 	}
 	if !at.InPartitions {
 		at.ShardSize = v.settings.shardSize

@@ -109,14 +109,18 @@ func (e *Engine) querierPlacement(rings *replicaRings) func(tenantID string) que
 	return func(tenantID string) querier.Placement {
 		p, ingesters := e.limits.placing.Load(), rings.ingesters.Ring()
 		size, path := p.shardSize(tenantID), e.pathIn(p.limits, tenantID)
-		changed := slices.ContainsFunc(p.former, func(f formerPlacing) bool {
-			wasReplicated := e.pathIn(f.limits, tenantID) == config.PathReplicated
-			return wasReplicated != (path == config.PathReplicated) && time.Since(f.until) < inBlocks
-		})
+		changed, wasPushed := false, false
+		for _, f := range p.former {
+			if was := e.pathIn(f.limits, tenantID); time.Since(f.until) < inBlocks {
+				changed = changed || (was == config.PathReplicated) != (path == config.PathReplicated)
+				wasPushed = wasPushed || was == config.PathPartitions
+			}
+		}
 		return querier.Placement{
 			Ingesters: ingesters, Shard: shards.Shard(ingesters, tenantID, size), ShardSize: size,
 			LiveStores: rings.liveStores.Ring(), Partitions: rings.partitions.Ring(),
 			InPartitions: path != config.PathReplicated, Pushed: path == config.PathPartitions, PathChanged: changed,
+			WasPushed: wasPushed,
 		}
 	}
 }
