@@ -26,8 +26,8 @@ type Placement struct {
 	InPartitions, Pushed bool
 	// PathChanged says that replicas of the other role may have spans that are in no listed block yet.
 	PathChanged bool
-	// WasPushed says that Pushed was set so recently that live-stores may have such spans outside the listed blocks.
-	// Not for use outside this module.
+	// WasPushed says that distributors have lately sent spans directly to the partitions, so live-stores may still have
+	// some that are in no listed block. Not for use outside this module.
 	WasPushed bool
 }
 
