@@ -90,7 +90,8 @@ type sim struct {
 	cfg      ring.Config // at the start
 	changes  []setting   // that the operator makes
 
-	scanTakes time.Duration // see simStore
+	scanTakes time.Duration   // see simStore
+	lostSpans map[uint64]held // that the lost disk had
 
 	mu             sync.Mutex // guards the rest, and the fields of nodes
 	instances      *ring.Desc // of both roles
@@ -620,7 +621,7 @@ func (s *sim) fault() {
 		n.kill()
 		if s.rng.IntN(3) == 0 && !s.lostDisk && !s.mayHaveSoleCopies() && s.allAreInTheRing() {
 			s.logf("lose the disk of %s", n.id)
-			s.lostDisk = true
+			s.lostDisk, s.lostSpans = true, n.store.spansNow()
 			n.store.clear()
 		}
 		after := time.Duration(s.rng.IntN(8000)) * time.Millisecond
@@ -708,6 +709,21 @@ func (s *sim) allAreInTheRing() bool {
 	return s.away == 0
 }
 
+// hasLastCopy reports whether a node has a span that the lost disk had too, and that no other node of the ring has.
+//
+// If such a node left the ring, only the records of disks would make queries fail. The simulation has no records, so
+// the history last-copy-leaves-the-ring of the robustness test covers that case.
+func (s *sim) hasLastCopy(n *node) bool {
+	own := n.store.spansNow()
+	for key := range s.lostSpans {
+		hasIt := func(m *node) bool { return m != n && s.registered(m) && m.store.has(key) }
+		if _, here := own[key]; here && !slices.ContainsFunc(s.nodes, hasIt) {
+			return true
+		}
+	}
+	return false
+}
+
 // restartOutsideTheRing restarts an ingester as unregister_on_shutdown does. With zones, its whole zone may restart.
 // Some nodes are back before the others copy their shares, and some are not.
 func (s *sim) restartOutsideTheRing(first *node) {
@@ -720,7 +736,7 @@ func (s *sim) restartOutsideTheRing(first *node) {
 	wholeZone := s.cfg.ZoneAwareness && s.rng.IntN(2) == 0
 	for _, n := range s.nodes {
 		entry, ok := all[n.id]
-		if !ok || !n.up || (n != first && (!wholeZone || entry.Zone != all[first.id].Zone)) {
+		if !ok || !n.up || (n != first && (!wholeZone || entry.Zone != all[first.id].Zone)) || s.hasLastCopy(n) {
 			continue
 		}
 		s.logf("%s leaves the ring to restart", n.id)
