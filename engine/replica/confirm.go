@@ -271,6 +271,13 @@ func (r *Reconciler) sortOut(f *confirmation, found *findings) (needed, reserve 
 	return needed, reserve, nil
 }
 
+// respondingFor is how long a confirmation waits for a replica that responds, although the quorum rules could do
+// without it. That is enough to wait for a missing span and to copy it.
+//
+// The rules know only the ring of this replica. A distributor that has already learned of a new owner can have a span
+// acknowledged by the new owner and by one former owner, and only the exchange with that former owner finds the span.
+const respondingFor = arrivalWait + 2*slowFrom
+
 // judgeWith adds the results of exchanges with some replicas to a confirmation, and returns the decision of the core.
 // If the exchanges take long, it does without the remaining ones as soon as the core allows that.
 func (r *Reconciler) judgeWith(ctx context.Context, f *confirmation, conns []*conn, since time.Time) error {
@@ -281,26 +288,40 @@ func (r *Reconciler) judgeWith(ctx context.Context, f *confirmation, conns []*co
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	type result struct {
-		id  string
-		err error
+		from *conn
+		err  error
 	}
-	results := make(chan result, len(conns))
+	began, results := time.Now(), make(chan result, len(conns))
+	pending := make(map[*conn]int64, len(conns)) // each with its number of responses before the exchange
+	for _, to := range conns {
+		pending[to] = to.responses.Load()
+	}
 	go inGrowingWindow(ctx, conns, func(to *conn) error { return r.catchUp(ctx, to, since, f) },
-		func(to *conn, err error) { results <- result{to.link.id, err} })
+		func(to *conn, err error) { results <- result{to, err} })
 	tick := time.NewTicker(slowFrom)
 	defer tick.Stop()
-	for pending := len(conns); pending > 0; {
+	for len(pending) > 0 {
 		select {
 		case x := <-results:
-			f.results[x.id] = x.err
-			pending--
+			f.results[x.from.link.id] = x.err
+			delete(pending, x.from)
 		case <-tick.C:
-			if decide(r, judge) == nil {
+			if (time.Since(began) >= respondingFor || !anyHasResponded(pending)) && decide(r, judge) == nil {
 				return nil
 			}
 		}
 	}
 	return decide(r, judge)
+}
+
+// anyHasResponded reports whether a replica has given more responses than are noted for it.
+func anyHasResponded(noted map[*conn]int64) bool {
+	for to, responses := range noted {
+		if to.responses.Load() > responses {
+			return true
+		}
+	}
+	return false
 }
 
 // catchUp returns nil when this replica has all wanted spans that another one had at a time.
