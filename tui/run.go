@@ -5,6 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
+	"os/signal"
+	"syscall"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
@@ -62,14 +65,17 @@ func (o Options) withDefaults() Options {
 	return o
 }
 
-// Run shows the dashboard until the user quits or ctx ends. Neither is an error.
+// Run shows the dashboard until the user quits, ctx ends, or the process gets SIGINT or SIGTERM. None of these is an
+// error.
 func Run(ctx context.Context, o Options) error {
 	if o.Source == nil {
 		return errors.New("start dashboard: no source")
 	}
-	ctx, cancel := context.WithCancel(ctx)
+	// The signal handler of bubbletea blocks forever if the same signal has already ended ctx.
+	ctx, cancel := signal.NotifyContext(ctx, os.Interrupt, syscall.SIGTERM)
+	context.AfterFunc(ctx, cancel) // so that a second signal can end the process
 	m := New(ctx, o)
-	options := []tea.ProgramOption{tea.WithContext(ctx), tea.WithFPS(framesPerSecond)}
+	options := []tea.ProgramOption{tea.WithContext(ctx), tea.WithoutSignalHandler(), tea.WithFPS(framesPerSecond)}
 	if o.In != nil {
 		options = append(options, tea.WithInput(o.In))
 	}
