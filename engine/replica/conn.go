@@ -31,6 +31,8 @@ type conn struct {
 	// suspect says that the peer has not responded while others did. Queries do without it until it responds again.
 	suspect atomic.Bool
 	pinged  atomic.Bool // a ping is on its way
+	// listsOld says that the peer has lately listed spans as new that are old here, because it has just copied them.
+	listsOld atomic.Bool
 }
 
 func newConn(l *link, bytes prometheus.Counter) *conn {

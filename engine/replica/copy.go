@@ -149,23 +149,23 @@ const scansPerCopy = 256
 // on their way here arrive within arrivalWait.
 func (r *Reconciler) removeHeld(ctx context.Context, t *transfer, keys map[uint64]struct{}) error {
 	since, held := t.since.here(t.ahead), r.keyed(t.keys.GetByContent())
+	byTime, hasTimes := held.(recent.Keys)
+	hasTimes = hasTimes && t.times != nil
 	if r.cfg.Now().Sub(since) < 2*flightTime {
-		for wait := time.Millisecond; wait < arrivalWait; wait *= 2 {
-			if err := held.RemoveHeld(ctx, t.tenant, since.Add(-flightTime), keys); err != nil || len(keys) == 0 {
+		if hasTimes && t.from.listsOld.Load() { // the wait for old spans would delay every count during the peer's copy
+			if err := held.RemoveHeld(ctx, t.tenant, since.Add(-flightTime), keys); err != nil {
 				return err
 			}
-			if len(keys) > keysPerFetch { // so many are not just late
-				break
-			}
-			if err := clock.Sleep(ctx, wait); err != nil {
+			if err := t.removeOld(ctx, byTime, keys); err != nil {
 				return err
 			}
 		}
+		if err := t.awaitArrivals(ctx, held, since.Add(-flightTime), keys); err != nil || len(keys) == 0 {
+			return err
+		}
 	}
-	// Old spans are new to a replica that has just copied them, perhaps from here. Copying them back would make them
-	// new here too, and so on. So their timestamps tell where to look, and not their arrival.
-	if byTime, ok := held.(recent.Keys); ok && t.times != nil {
-		return byTime.RemoveHeldWithin(ctx, t.tenant, t.times.GetStart(), t.times.GetEnd(), keys)
+	if hasTimes {
+		return t.removeOld(ctx, byTime, keys)
 	}
 	since = since.Add(-time.Minute)
 	if err := held.RemoveHeld(ctx, t.tenant, since, keys); err != nil || since.Unix() <= 0 {
@@ -177,6 +177,39 @@ func (r *Reconciler) removeHeld(ctx context.Context, t *transfer, keys map[uint6
 		return held.RemoveHeld(ctx, t.tenant, always, keys)
 	}
 	return nil
+}
+
+// awaitArrivals removes the keys of the spans that have arrived since a time, until none is left or arrivalWait
+// is over.
+func (t *transfer) awaitArrivals(
+	ctx context.Context, held keyedSpans, since time.Time, keys map[uint64]struct{},
+) error {
+	for wait := time.Millisecond; wait < arrivalWait; wait *= 2 {
+		if err := held.RemoveHeld(ctx, t.tenant, since, keys); err != nil || len(keys) == 0 {
+			return err
+		}
+		if len(keys) > keysPerFetch { // so many are not just late
+			return nil
+		}
+		if err := clock.Sleep(ctx, wait); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// removeOld removes the keys of the held spans, whenever they arrived, and notes whether there were any.
+//
+// Old spans are new to a replica that has just copied them, perhaps from here. Copying them back would make them new
+// here too, and so on. So their timestamps tell where to look, and not their arrival.
+func (t *transfer) removeOld(ctx context.Context, held recent.Keys, keys map[uint64]struct{}) error {
+	before := len(keys)
+	if before == 0 {
+		return nil
+	}
+	err := held.RemoveHeldWithin(ctx, t.tenant, t.times.GetStart(), t.times.GetEnd(), keys)
+	t.from.listsOld.Store(len(keys) < before)
+	return err
 }
 
 // fetch copies spans by their keys and returns how many.

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/peer/peerpb"
@@ -98,6 +99,37 @@ func testSpansAreCopiedOnce(t *testing.T, spans int) {
 		int(copied) != traces*spans {
 		t.Errorf("the new replica has %d spans after %d copies, want %d of each", held, copied, traces*spans)
 	}
+}
+
+// The copies of a new replica are new to it, so the others find them in its digests. They will never arrive.
+func TestAReplicaWaitsOnlyOnceForTheOldSpansOfANewOne(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g := &growingRing{directPeers: directPeers{}, t: t, desc: ring.NewDesc()}
+		g.join("a")
+		tenants := []string{"t1", "t2", "t3", "t4", "t5"}
+		for _, id := range tenants {
+			if err := g.directPeers["a"].Push(t.Context(), id, export(trace.ID{1}, 3), g.now()); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if err := g.directPeers["a"].store.Flush(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(3 * time.Minute)
+		g.join("b")
+		g.exchange("a")
+		time.Sleep(time.Millisecond)
+		g.exchange("b")
+		time.Sleep(time.Millisecond)
+		began := time.Now()
+		g.exchange("a")
+		if took := time.Since(began); took < arrivalWait || took > 2*arrivalWait {
+			t.Errorf("the exchange took %s, want one wait of about %s for all tenants", took, arrivalWait)
+		}
+		if got, want := int(g.copied.Load()), 3*len(tenants); got != want {
+			t.Errorf("got %d copies, want %d", got, want)
+		}
+	})
 }
 
 // A copy of few spans can be slow too. A query that waited for it would lose a second and a half on this replica.
