@@ -58,6 +58,21 @@ func TestQuorumsOfEarlierRingsCount(t *testing.T) {
 	m.wantConfirm("their spans are in blocks", "<nil>")
 }
 
+func TestAReplicaThatHasLeftCountsForTheQuorumsOfEarlierRings(t *testing.T) {
+	m := newTripleRing(t)
+	m.join("d", 1000, 0)
+	m.join("e", 2000, 0) // the owners of the lowest keys were a, b and c, and are d, e and a
+	m.exchange()
+	m.down = "c"
+	delete(m.desc.Instances, "b")
+	m.edit("a", func(*ring.Instance) {})
+	m.wantConfirm("one earlier owner has left, and one is down", "c cannot be reached, and may have the last copy")
+	m.down = ""
+	m.exchange()
+	m.down = "c"
+	m.wantConfirm("its spans were copied in between", "<nil>")
+}
+
 func TestAComparisonWithoutTheCopyDoesNotCoverALoss(t *testing.T) {
 	m := newTripleRing(t)
 	a := m.directPeers["a"]

@@ -71,6 +71,9 @@ func (c *core) judge(f *confirmation, now time.Time) error {
 	if err := c.checkFormerQuorums(equal, now); err != nil {
 		return err
 	}
+	if err := c.checkPartnersOfLeavers(equal, now); err != nil {
+		return err
+	}
 	if err := c.checkThinSpans(equal); err != nil {
 		return err
 	}
@@ -135,11 +138,29 @@ func (c *core) checkOwnLoss(lostAt, now time.Time) error {
 func (c *core) mayHaveLastCopies(equal map[string]bool, now time.Time) map[string]bool {
 	out, losses := map[string]bool{}, c.losses(equal, now)
 	for i := range c.others {
-		out[i.ID] = !equal[i.ID] && slices.ContainsFunc(losses, func(g leaving) bool {
-			return g.mayHaveSharedWith(i, c.placed.ring.Config()) && !c.links[i.ID].isCaughtUpAfter(g.at, g.epoch)
-		})
+		out[i.ID] = !equal[i.ID] && slices.ContainsFunc(losses, func(g leaving) bool { return c.mayHaveLastCopy(i, g) })
 	}
 	return out
+}
+
+// mayHaveLastCopy reports whether another replica may have had a span together with a loss, and has not been copied
+// from since.
+func (c *core) mayHaveLastCopy(i *ring.Instance, g leaving) bool {
+	return g.mayHaveSharedWith(i, c.placed.ring.Config()) && !c.links[i.ID].isCaughtUpAfter(g.at, g.epoch)
+}
+
+// checkPartnersOfLeavers returns an error if a replica that is not equal to this one may have been a quorum with one
+// that has left the ring. checkQuorums covers only the present owners, but any replica may have been an owner earlier,
+// for example while it stood in for a restarting one.
+func (c *core) checkPartnersOfLeavers(equal map[string]bool, now time.Time) error {
+	for _, g := range c.losses(equal, now) {
+		for i := range c.others {
+			if g.id != "" && !equal[i.ID] && c.mayHaveLastCopy(i, g) {
+				return fmt.Errorf("%s cannot be reached, and may have the last copy of spans of %s, which has left", i.ID, g.id)
+			}
+		}
+	}
+	return nil
 }
 
 // checkFormerOwners returns an error if spans of moved keys may be only on a replica that cannot be reached.
