@@ -27,6 +27,22 @@ func (h withSpans) Query(ctx context.Context, addr string, role peer.Role, q *qu
 	return response, err
 }
 
+func TestASearchMissesALastCopyOnAReplicaThatItTakesForUnhealthy(t *testing.T) {
+	searching := query.Request{Search: &search.Request{Query: `{ }`, Start: 1, End: 20e9, Limit: 5, SpansPerSet: 1}}
+	asked := replicaOf("b")
+	asked.Role = peer.RoleIngester
+	plan := always(Plan{Replicas: []Replica{asked}, Covered: alwaysCovered, absent: []string{"a"}})
+	for holder, want := range map[string]int{"a": 1, "b": 0} {
+		c := &cluster{plan: plan, sources: map[string]columnar.Source{"b": spans(t, 5)}}
+		h := withSpans{slow{c, nil}, []string{holder}}
+		q := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: 10 * time.Second}, h, h, h)
+		response, err := q.RunJob(t.Context(), &query.Job{Request: searching, Recent: true})
+		if err != nil || len(response.Missing) != want {
+			t.Errorf("%s may have the last copy: got %+v, %v; want %d gaps", holder, response, err, want)
+		}
+	}
+}
+
 func TestQueriesAvoidAKnownSlowReplica(t *testing.T) {
 	const fast, long = 10 * time.Millisecond, 3 * time.Second
 	type durations = []time.Duration

@@ -92,7 +92,9 @@ func (r *round) thinGaps() []gap.Gap {
 // soleHolderGaps returns a gap for each replica without a response that may have the last copy of some spans.
 func (r *round) soleHolderGaps() (gaps []gap.Gap) {
 	for _, key := range slices.SortedFunc(maps.Keys(r.soleHolders), ReplicaKey.compare) {
-		if r.excluded[key].Failed {
+		// The replica that names a holder may know of its return before this process does.
+		leftOut := key.Role == peer.RoleIngester && slices.Contains(r.plan.absent, key.ID)
+		if r.excluded[key].Failed || leftOut {
 			gaps = append(gaps, gap.New(gap.Unreachable, "recent spans of %s, which may be the last replica with spans "+
 				"of an instance that has left; see: ringctl status", key.ID))
 		}
