@@ -21,9 +21,11 @@ import (
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/backoff"
+	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/connectivity"
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/keepalive"
+	"google.golang.org/grpc/status"
 
 	"github.com/ringctl/ringctl/engine/internal/transport/compression"
 	"github.com/ringctl/ringctl/engine/internal/transport/traffic"
@@ -75,6 +77,7 @@ type Client struct {
 
 	mu       sync.Mutex
 	conns    map[string]*conn
+	stopped  bool   // see Stop
 	self     string // own address
 	replicas map[Role]Replica
 	querier  Querier
@@ -157,6 +160,9 @@ func (c *Client) localReplica(addr string, role Role) Replica {
 func (c *Client) dial(addr string) (*conn, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if c.stopped {
+		return nil, errStopped
+	}
 	if have := c.conns[addr]; have != nil {
 		have.used = time.Now()
 		return have, nil
@@ -278,3 +284,18 @@ func (c *Client) CloseIdle(before time.Time) error {
 
 // Close closes all connections.
 func (c *Client) Close() error { return c.CloseIdle(time.Now().Add(time.Hour)) }
+
+var errStopped = status.Error(codes.Unavailable, "this process is shutting down")
+
+// Stop closes all connections, and makes later calls to other nodes fail. A call that outlives its component would
+// otherwise open a connection that nobody closes.
+//
+// Not for use outside this module.
+func (c *Client) Stop() error {
+	for _, client := range []*Client{c, cmp.Or(c.queriers, c)} {
+		client.mu.Lock()
+		client.stopped = true
+		client.mu.Unlock()
+	}
+	return c.Close()
+}

@@ -267,7 +267,7 @@ func (e *Engine) openRings() (err error) {
 	e.peers.Bound(e.memory)
 	e.peers.SetCompression(e.callCompression())
 	e.peers.SetMeter(meter)
-	e.closers = append(e.closers, e.peers.Close)
+	e.closers = append(e.closers, e.peers.Stop)
 	e.services = append(e.services, service{"idle connections", e.closeIdle})
 	return nil
 }
