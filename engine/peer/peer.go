@@ -288,7 +288,7 @@ func (c *Client) Close() error { return c.CloseIdle(time.Now().Add(time.Hour)) }
 var errStopped = status.Error(codes.Unavailable, "this process is shutting down")
 
 // Stop closes all connections, and makes later calls to other nodes fail. A call that outlives its component would
-// otherwise open a connection that nobody closes.
+// otherwise open a connection that stays open.
 //
 // Not for use outside this module.
 func (c *Client) Stop() error {
