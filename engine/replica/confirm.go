@@ -271,11 +271,11 @@ func (r *Reconciler) sortOut(f *confirmation, found *findings) (needed, reserve 
 	return needed, reserve, nil
 }
 
-// respondingFor is how long a confirmation waits for a replica that responds, although the quorum rules could do
-// without it. That is enough to wait for a missing span and to copy it.
+// respondingFor limits the wait for a replica that responds, if the quorum rules could do without that replica. It
+// leaves enough time to wait for a missing span and to copy it.
 //
-// The rules know only the ring of this replica. A distributor that has already learned of a new owner can have a span
-// acknowledged by the new owner and by one former owner, and only the exchange with that former owner finds the span.
+// The rules know only the ring of this replica. A distributor that has already learned of a new owner may store a span
+// on the new owner and on one former owner. Only the exchange with that former owner finds the span.
 const respondingFor = arrivalWait + 2*slowFrom
 
 // judgeWith adds the results of exchanges with some replicas to a confirmation, and returns the decision of the core.

@@ -27,7 +27,8 @@ type conn struct {
 	// latency is the shorter one of the last two response times, in ns.
 	latency, lastLatency atomic.Int64
 	failed               atomic.Bool // the last call failed
-	responses            atomic.Int64
+	// responses counts the calls that have succeeded.
+	responses atomic.Int64
 	// suspect says that the peer has not responded while others did. Queries do without it until it responds again.
 	suspect atomic.Bool
 	pinged  atomic.Bool // a ping is on its way
