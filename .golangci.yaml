@@ -26,7 +26,7 @@ linters:
             - pkg: log$
               desc: use log/slog, passed in
         domain:
-          files: ["**/engine/trace/*.go", "**/engine/ring/*.go", "**/engine/partition/*.go", "**/engine/traceql/*.go", "!$test"]
+          files: ["**/spans/trace/*.go", "**/cluster/ring/*.go", "**/cluster/partition/*.go", "**/spans/traceql/*.go", "!$test"]
           deny:
             - pkg: log/slog
               desc: domain packages are pure; they return values and errors
@@ -38,7 +38,7 @@ linters:
       default-signifies-exhaustive: true
       # Switches on value kinds, operators, error codes and field numbers list only the special cases.
       # Switches on states (of instances, partitions, rings, dialogs) must be exhaustive.
-      ignore-enum-types: '^(google\.golang\.org/.*|regexp/syntax\.Op|github\.com/ringctl/ringctl/engine/(trace|traceql|block/parquet)\..*|github\.com/ringctl/ringctl/engine/(query/tags\.Type|columnar\.(Type|Scope)).*|github\.com/ringctl/ringctl/client.*\.EventKind|github\.com/ringctl/ringctl/tui\.arguments|github\.com/prometheus/client_model/.*)$'
+      ignore-enum-types: '^(google\.golang\.org/.*|regexp/syntax\.Op|github\.com/ringctl/ringctl/(internal/spans/(trace|traceql)|engine/internal/columnar/parquet)\..*|github\.com/ringctl/ringctl/engine/internal/(query/tags\.Type|columnar\.(Type|Scope)).*|github\.com/ringctl/ringctl/client.*\.EventKind|github\.com/ringctl/ringctl/tui\.arguments|github\.com/prometheus/client_model/.*)$'
     staticcheck:
       checks: [all, -QF*, -ST1000, -ST1003, -ST1005, -ST1016, -ST1020, -ST1021, -ST1022]
     nolintlint:
@@ -68,19 +68,19 @@ linters:
       - path: _test\.go|buckettest/
         linters: [errorlint]
       # memberlist and http.Server require a *log.Logger; examples use log.Fatal.
-      - path: engine/gossip/cluster\.go|client/example_test\.go|engine/gossip/dialer_test\.go
+      - path: internal/cluster/gossip/cluster\.go|client/example_test\.go|internal/cluster/gossip/dialer_test\.go
         linters: [depguard]
         text: import 'log'
       # The transport lives until Shutdown, a sealed block as long as the store, and completions have no command's
       # context: none of them ends with the call that began it.
-      - path: engine/gossip/|client/clienttest/|engine/recent/|cmd/ringctl/command/
+      - path: internal/cluster/gossip/|client/clienttest/|engine/internal/storage/recent/|cmd/ringctl/command/
         linters: [contextcheck]
         text: newTransport|write`|seal`|show`|newStatusCommand
       # These start work that outlives the call, or that a closed socket ends.
-      - path: bench/scale/|cmd/ringctl/top\.go|engine/receiver/udp\.go
+      - path: engine/internal/bench/scale/|cmd/ringctl/top\.go|engine/internal/write/receiver/udp\.go
         linters: [contextcheck]
       # The body has been read and closed by rest.Client.Call, or the connection is used for another protocol.
-      - path: engine/bucket/(azure|gcs)/|client/kube/forward\.go
+      - path: engine/internal/bucket/(azure|gcs)/|internal/ops/kube/forward\.go
         linters: [bodyclose]
 formatters:
   enable: [gofmt]

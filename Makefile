@@ -58,7 +58,7 @@ race: ## run all tests with the race detector
 	CGO_ENABLED=1 $(GO) test -race -timeout $(TIMEOUT) ./...
 
 reference: ## regenerate docs/reference from the code
-	RINGCTL_TEST_LONG=1 $(GO) test ./engine/internal/program/config ./engine/internal/program/tempoconfig ./engine/internal/program/assembly -run '^TestReference' -rewrite
+	RINGCTL_TEST_LONG=1 $(GO) test ./engine/internal/app/config ./engine/internal/app/tempoconfig ./engine/internal/app/assembly -run '^TestReference' -rewrite
 
 site: build ## build the manual as a site with search in build/site (needs Python); a broken link is an error
 	test -x build/python/bin/pip || python3 -m venv --clear build/python
@@ -70,7 +70,7 @@ freeze: ## before a release: add all current flags, keys, routes and metrics to 
 	RINGCTL_FREEZE=1 $(GO) test -count=1 -run '^TestRe(leased|ference)' ./cmd/... ./engine/internal/... ./deploy/helm
 
 layers: ## check imports between packages
-	$(GO) test -run TestLayers ./internal/layers
+	$(GO) test -run TestLayers ./internal/testing/layers
 
 lint: ## run golangci-lint, and check new lines and the wording of comments, messages and docs
 	golangci-lint run ./...
@@ -110,7 +110,7 @@ page-picture: ## regenerate docs/pictures/page.png; all views are in build/page 
 	.ci/tools readers
 	mkdir -p build/page
 	RINGCTL_TEST_BROWSER=$${CI_TOOLS:-$$HOME/.cache/ringctl-ci}/readers RINGCTL_TEST_PICTURES=$(CURDIR)/build/page \
-		$(GO) test -count=1 -run InABrowser ./engine/internal/program/explorepage
+		$(GO) test -count=1 -run InABrowser ./engine/internal/admin/explorepage
 	cp build/page/services-light-1280.png docs/pictures/page.png
 
 terminal-test: ## drive the demo through a real terminal (needs tmux)

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/clock"
+	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
 // joinWait bounds the wait for an instance that is about to become ACTIVE, and for gossip to spread that.

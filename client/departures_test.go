@@ -12,9 +12,9 @@ import (
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/clienttest"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/gossip"
-	"github.com/ringctl/ringctl/engine/kv/etcdkv"
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/kv/etcdkv"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // TestDepartedIngestersCount lets ingester-3 leave the ring, as Tempo's do on SIGTERM with their recent traces on disk.

@@ -9,8 +9,8 @@ import (
 	"github.com/ringctl/ringctl/client/internal/jobs"
 	"github.com/ringctl/ringctl/client/internal/transport"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/partition"
-	"github.com/ringctl/ringctl/internal/product"
+	"github.com/ringctl/ringctl/internal/cluster/partition"
+	"github.com/ringctl/ringctl/internal/cluster/product"
 )
 
 // DefaultDrainWindow covers the recent data that queries read from the owners of partitions.

@@ -13,7 +13,7 @@ import (
 	"github.com/ringctl/ringctl/client/internal/source"
 	"github.com/ringctl/ringctl/client/internal/transport"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip"
 )
 
 // Resurrection describes a removed entry that came back while [Client.Guard] was running.

@@ -9,9 +9,9 @@ import (
 	"github.com/ringctl/ringctl/client/internal/cluster"
 	"github.com/ringctl/ringctl/client/internal/leases"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/ringapi"
-	"github.com/ringctl/ringctl/internal/clock"
-	"github.com/ringctl/ringctl/internal/lease"
+	"github.com/ringctl/ringctl/internal/cluster/lease"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
+	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
 // MaxLease is the longest duration of a lease.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/internal/leases"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
 // TakeLease takes a lease on instances without any check, in the store of the cluster that the views show. It returns

@@ -6,7 +6,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/internal/leases"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
 // RenewStop is [Client.HoldStop] for a caller that may hold the lease already. If the holder has a lease on exactly

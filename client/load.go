@@ -7,7 +7,7 @@ import (
 	"net/http"
 
 	"github.com/ringctl/ringctl/client/internal/transport"
-	"github.com/ringctl/ringctl/internal/load"
+	"github.com/ringctl/ringctl/internal/judge/load"
 )
 
 // LoadMeter returns a new meter, which reads the load of instances and tenants from the metrics of the processes.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
 // OutlookCode names what happens next to a partition, or what it waits for.

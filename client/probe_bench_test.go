@@ -12,7 +12,7 @@ import (
 
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/clienttest"
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // BenchmarkStatus reads a cluster of 300 processes that each respond after 20 ms and have 50 kB of settings. One server

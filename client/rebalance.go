@@ -10,8 +10,8 @@ import (
 	"github.com/ringctl/ringctl/client/internal/jobs"
 	"github.com/ringctl/ringctl/client/internal/leases"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/ring"
-	"github.com/ringctl/ringctl/internal/product"
+	"github.com/ringctl/ringctl/internal/cluster/product"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // The defaults of a [RebalanceRequest], in percent.

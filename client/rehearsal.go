@@ -5,9 +5,9 @@ import (
 	"fmt"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/gossip"
-	"github.com/ringctl/ringctl/engine/partition"
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/partition"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // readAfter returns the views that the nodes would have after a plan, and after the plans that this plan assumes.

@@ -13,9 +13,9 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/ringctl/ringctl/engine/auth"
-	"github.com/ringctl/ringctl/engine/tenant"
-	"github.com/ringctl/ringctl/internal/testbin"
+	"github.com/ringctl/ringctl/internal/spans/auth"
+	"github.com/ringctl/ringctl/internal/spans/tenant"
+	"github.com/ringctl/ringctl/internal/testing/testbin"
 )
 
 // documents are the files that readers see, from the top of the repository.
@@ -76,7 +76,7 @@ func TestAnchorsLeadToHeadings(t *testing.T) {
 	}
 }
 
-// isFunction reports whether a function or type such as engine/ring.Merge or engine/ring.Ring.Get exists.
+// isFunction reports whether a function or type such as internal/cluster/ring.Merge or internal/cluster/ring.Ring.Get exists.
 func isFunction(name string) bool {
 	dir, base := filepath.Split(name)
 	pkg, function, _ := strings.Cut(base, ".")

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/testbin"
+	"github.com/ringctl/ringctl/internal/testing/testbin"
 )
 
 // shell is the reader's terminal: bash in an empty directory. It has a network of its own, so the ports on the page are

@@ -17,7 +17,7 @@ func TestIntrinsicsAreTested(t *testing.T) {
 	_, table, _ := strings.Cut(string(text), "| name | alias | value |\n")
 	table, _, _ = strings.Cut(table, "\n\n")
 	var scripts strings.Builder
-	files, err := filepath.Glob("../engine/query/testdata/search/*.txt")
+	files, err := filepath.Glob("../engine/internal/query/testdata/search/*.txt")
 	if err != nil {
 		t.Fatal(err)
 	}

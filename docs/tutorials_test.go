@@ -9,8 +9,8 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/ringctl/ringctl/internal/testbin"
-	"github.com/ringctl/ringctl/internal/testsize"
+	"github.com/ringctl/ringctl/internal/testing/testbin"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 func TestMain(m *testing.M) {

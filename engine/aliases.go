@@ -1,10 +1,10 @@
 package engine
 
 import (
-	"github.com/ringctl/ringctl/engine/internal/components/forwarders"
-	"github.com/ringctl/ringctl/engine/internal/components/usage"
-	"github.com/ringctl/ringctl/engine/internal/program/config"
-	"github.com/ringctl/ringctl/engine/internal/transport/remotecache"
+	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/node/remotecache"
+	"github.com/ringctl/ringctl/engine/internal/write/forwarders"
+	"github.com/ringctl/ringctl/engine/internal/write/usage"
 )
 
 // Config is the configuration of tempod. Start from [Default]. The easiest way to change it is [ParseConfig], with the
@@ -37,7 +37,7 @@ import (
 //
 // To see the fields of a section, run for example:
 //
-//	go doc github.com/ringctl/ringctl/engine/internal/program/config.ServerConfig
+//	go doc github.com/ringctl/ringctl/engine/internal/app/config.ServerConfig
 type Config = config.Config
 
 // The sections of the configuration. docs/reference/configuration.md lists every key.

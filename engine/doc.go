@@ -20,6 +20,6 @@
 //
 // # Layers
 //
-// README.md in this directory sorts the packages below engine by layer. The table in internal/layers lists what each
+// README.md in this directory sorts the packages below engine by layer. The table in internal/testing/layers lists what each
 // package may import.
 package engine

@@ -5,8 +5,8 @@ import (
 	"io"
 	"log/slog"
 
-	"github.com/ringctl/ringctl/engine/internal/program/assembly"
-	"github.com/ringctl/ringctl/engine/internal/program/cli"
+	"github.com/ringctl/ringctl/engine/internal/app/assembly"
+	"github.com/ringctl/ringctl/engine/internal/app/cli"
 )
 
 // Engine is one tempod process, for programs that run it in a goroutine of their own. Others use [Start]. Create it

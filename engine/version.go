@@ -4,7 +4,7 @@ import (
 	"runtime"
 	"runtime/debug"
 
-	"github.com/ringctl/ringctl/internal/release"
+	"github.com/ringctl/ringctl/internal/support/release"
 )
 
 // Version, Revision and BuildDate are set by the release build.

@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/await"
+	"github.com/ringctl/ringctl/internal/testing/await"
 )
 
 // request and answer are the messages of dskitpeer.

@@ -1,8 +1,8 @@
 package tui
 
 import (
-	"github.com/ringctl/ringctl/internal/traceclient"
-	"github.com/ringctl/ringctl/internal/tracetree"
+	"github.com/ringctl/ringctl/internal/tracing/traceclient"
+	"github.com/ringctl/ringctl/internal/tracing/tracetree"
 )
 
 // The types that an implementation of [TraceSource] needs.

@@ -10,8 +10,8 @@ import (
 
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/humanize"
-	"github.com/ringctl/ringctl/internal/resolve"
+	"github.com/ringctl/ringctl/internal/ops/resolve"
+	"github.com/ringctl/ringctl/internal/support/humanize"
 	"github.com/ringctl/ringctl/tui/screen"
 )
 

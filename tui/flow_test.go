@@ -14,7 +14,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/clienttest"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/partition"
+	"github.com/ringctl/ringctl/internal/cluster/partition"
 )
 
 // TestTerminalFlow runs the whole program on a terminal: look, filter, propose,

@@ -12,7 +12,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/partition"
+	"github.com/ringctl/ringctl/internal/cluster/partition"
 )
 
 // sizes are the windows that goldens are drawn in.

@@ -12,7 +12,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/testsize"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 // TestGapsOnTheScreen measures the gap in the band of a zone, on the screen itself. It must be as wide as the ownership

@@ -12,10 +12,10 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/trace"
-	"github.com/ringctl/ringctl/internal/traceclient"
-	"github.com/ringctl/ringctl/internal/tracetree"
-	"github.com/ringctl/ringctl/internal/tracetree/treetest"
+	"github.com/ringctl/ringctl/internal/spans/trace"
+	"github.com/ringctl/ringctl/internal/tracing/traceclient"
+	"github.com/ringctl/ringctl/internal/tracing/tracetree"
+	"github.com/ringctl/ringctl/internal/tracing/tracetree/treetest"
 )
 
 // fakeTraces has five traces, three on the first page. Words in a query select other responses.

@@ -10,8 +10,8 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/humanize"
-	"github.com/ringctl/ringctl/internal/testsize"
+	"github.com/ringctl/ringctl/internal/support/humanize"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 // TestFailuresAreAlwaysCounted shows random clusters in random windows, after random keys that scroll, sort, filter and

@@ -20,7 +20,7 @@ var supported = []string{"client", "client/model", "client/doctor", "client/clie
 // exports holds the top-level names of a module. It reads only syntax, so it counts a selector such as ring.Merge as a
 // use of Merge in every package that is called ring.
 type exports struct {
-	declared map[string]bool // as "engine/ring.Merge", for the public packages that are not supported
+	declared map[string]bool // as "internal/cluster/ring.Merge", for the public packages that are not supported
 	needed   map[string]bool // as "ring.Merge"
 }
 

@@ -19,7 +19,7 @@ import (
 const maxColumns = 120
 
 // table has one row for each package, however long.
-const table = "internal/layers/layers_test.go"
+const table = "internal/testing/layers/layers_test.go"
 
 // checkLines checks the Go lines that a commit does not have in any file. Comparing the text instead of the position
 // leaves a line alone when it is only moved, indented or aligned.

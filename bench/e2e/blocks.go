@@ -3,6 +3,7 @@
 package main
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -12,9 +13,10 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/block/parquet"
+	"github.com/parquet-go/parquet-go"
 )
 
 // blocks describes the current blocks of the bucket.
@@ -127,20 +129,17 @@ func columns(dir string) ([]columnSize, error) {
 	if err != nil {
 		return nil, err
 	}
-	f, _, err := parquet.ParseTail(raw, int64(len(raw)))
+	f, err := parquet.OpenFile(bytes.NewReader(raw), int64(len(raw)), parquet.SkipPageIndex(true))
 	if err != nil {
 		return nil, err
 	}
-	out := make([]columnSize, len(f.Leaves))
+	paths := f.Schema().Columns()
+	out := make([]columnSize, len(paths))
 	rest := columnSize{"metadata and bloom filters", int64(len(raw))}
-	for i, l := range f.Leaves {
-		out[i].name = l.Name
-		if l.List != "" {
-			out[i].name = l.List + "." + l.Name
-		}
-		for g := range f.Groups {
-			c := &f.Groups[g].Chunks[i]
-			out[i].bytes += c.End - c.Start
+	for i, path := range paths {
+		out[i].name = strings.ReplaceAll(strings.Join(path, "."), ".list.element", "")
+		for _, group := range f.Metadata().RowGroups {
+			out[i].bytes += group.Columns[i].MetaData.TotalCompressedSize
 		}
 		rest.bytes -= out[i].bytes
 	}

@@ -19,7 +19,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 
 	"github.com/ringctl/ringctl/bench/gen"
-	"github.com/ringctl/ringctl/bench/internal/shapes"
+	"github.com/ringctl/ringctl/internal/testing/shapes"
 )
 
 // busyConfig describes spans that arrive at a steady rate while a dashboard refreshes.

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/testbin"
+	"github.com/ringctl/ringctl/internal/testing/testbin"
 )
 
 // A short busy load on one process and on three refreshes every panel, and ends with an exact count.

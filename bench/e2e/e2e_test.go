@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/bench/gen"
-	"github.com/ringctl/ringctl/bench/internal/shapes"
-	"github.com/ringctl/ringctl/internal/testbin"
-	"github.com/ringctl/ringctl/internal/testsize"
+	"github.com/ringctl/ringctl/internal/testing/shapes"
+	"github.com/ringctl/ringctl/internal/testing/testbin"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 func TestMain(m *testing.M) {

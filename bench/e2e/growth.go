@@ -20,7 +20,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/ringctl/ringctl/bench/gen"
-	"github.com/ringctl/ringctl/bench/internal/shapes"
+	"github.com/ringctl/ringctl/internal/testing/shapes"
 )
 
 // growthRate is the spans a second that every cluster gets. It is small, so that what grows is the price of the size.

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/testbin"
-	"github.com/ringctl/ringctl/internal/testsize"
+	"github.com/ringctl/ringctl/internal/testing/testbin"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 // The run itself fails unless every query is complete and the last count is exact.

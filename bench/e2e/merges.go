@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/bench/gen"
-	"github.com/ringctl/ringctl/bench/internal/shapes"
+	"github.com/ringctl/ringctl/internal/testing/shapes"
 )
 
 // mergeSettings make every merge due at once. The size of merged blocks shrinks with the size of new blocks, so a few

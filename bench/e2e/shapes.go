@@ -17,7 +17,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/ringctl/ringctl/bench/internal/shapes"
+	"github.com/ringctl/ringctl/internal/testing/shapes"
 )
 
 // shapeCost holds the measured values of one shape on one product.

@@ -17,7 +17,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/ringctl/ringctl/bench/internal/shapes"
+	"github.com/ringctl/ringctl/internal/testing/shapes"
 )
 
 // withoutCompression has Tempo's keys, with which releases without compression start too.

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/testbin"
-	"github.com/ringctl/ringctl/internal/testsize"
+	"github.com/ringctl/ringctl/internal/testing/testbin"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 // The run itself fails unless the last counts are exact and the metric agrees with the kernel.

@@ -11,7 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/ringctl/ringctl/bench/gen"
-	"github.com/ringctl/ringctl/bench/internal/shapes"
+	"github.com/ringctl/ringctl/internal/testing/shapes"
 )
 
 // trafficLoad is the load of package gen, or a shape.

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/partition"
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/partition"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // Ring creates a ring of n instances, name-0 to name-(n-1), all ACTIVE with a heartbeat of now. Zones are assigned in turn,

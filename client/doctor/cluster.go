@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/product"
+	"github.com/ringctl/ringctl/internal/cluster/product"
 )
 
 func foreignKeys(p *diagnosis, r Rule, v *model.Snapshot) {

@@ -6,7 +6,7 @@ import (
 	"strconv"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/humanize"
+	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 // mostDeadListed is the number of dead entries of a ring up to which each is a finding of its own.

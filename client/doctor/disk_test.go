@@ -5,7 +5,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/doctor"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
 func (c *cluster) reportDisks(disks ...ringapi.Disk) {

@@ -12,10 +12,10 @@ import (
 	"github.com/ringctl/ringctl/client/clienttest"
 	"github.com/ringctl/ringctl/client/doctor"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/gossip"
-	"github.com/ringctl/ringctl/engine/partition"
-	"github.com/ringctl/ringctl/engine/ring"
-	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/partition"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
 var now = time.Date(2026, 5, 1, 12, 0, 0, 0, time.UTC)
@@ -532,7 +532,7 @@ func TestRulesOnAllViews(t *testing.T) {
 	}
 }
 
-// The rules about changes need the reports of processes: see TestPhasesOfAChange, and engine/enginetest.
+// The rules about changes need the reports of processes: see TestPhasesOfAChange, and engine/internal/e2e/enginetest.
 func TestEveryRuleIsTested(t *testing.T) {
 	loadScript, err := os.ReadFile("testdata/load.txt")
 	if err != nil {

@@ -2,7 +2,7 @@ package doctor
 
 import (
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
 // endRules returns the rules that measure a cluster at its entrance and at its exit.

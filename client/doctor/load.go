@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/load"
+	"github.com/ringctl/ringctl/internal/judge/load"
 )
 
 // loadRules returns the rules that report the problems in [Options].Load.

@@ -9,9 +9,9 @@ import (
 
 	"github.com/ringctl/ringctl/client/doctor"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/load"
-	"github.com/ringctl/ringctl/internal/load/loadtest"
-	"github.com/ringctl/ringctl/internal/script"
+	"github.com/ringctl/ringctl/internal/judge/load"
+	"github.com/ringctl/ringctl/internal/judge/load/loadtest"
+	"github.com/ringctl/ringctl/internal/testing/script"
 )
 
 // TestLoad runs testdata/load.txt, whose first lines describe the commands.

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/ringctl/ringctl/client/doctor"
-	"github.com/ringctl/ringctl/internal/script"
+	"github.com/ringctl/ringctl/internal/testing/script"
 )
 
 const indexIntroduction = "# What ringctl doctor looks for\n\n" +

@@ -6,8 +6,8 @@ import (
 	"strconv"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/humanize"
-	"github.com/ringctl/ringctl/internal/shell"
+	"github.com/ringctl/ringctl/internal/support/humanize"
+	"github.com/ringctl/ringctl/internal/support/shell"
 )
 
 // The rules in this file report the reasons of the model's judgement, and add evidence and a fix. They decide nothing

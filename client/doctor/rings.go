@@ -9,7 +9,7 @@ import (
 	"unicode"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/humanize"
+	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 func age(i *model.Instance, v *model.Snapshot) string {

@@ -4,7 +4,7 @@ import (
 	"cmp"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
 // riskRules returns the rules for what tempod has found itself, see [ringapi.Risk].

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
 func reportsRisk(kind string) func(*cluster) {

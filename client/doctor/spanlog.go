@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
 // Limits of the consumers of the Kafka topic. Blocks appear within a minute after their section has ended,

@@ -6,7 +6,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/doctor"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
 func TestConsumerOfOneZoneIsNotCritical(t *testing.T) {

@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/ringctl/ringctl/internal/product"
+	"github.com/ringctl/ringctl/internal/cluster/product"
 )
 
 // LimitedTenants returns the tenants of which limits refuse writes, sorted. blocked is true if they refuse nearly

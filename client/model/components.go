@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ringctl/ringctl/internal/product"
+	"github.com/ringctl/ringctl/internal/cluster/product"
 )
 
 // Component is a part of the product that requests pass and that is in no ring, such as the query-frontends. Any one

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/product"
+	"github.com/ringctl/ringctl/internal/cluster/product"
 )
 
 // Value returns the setting under a path such as "server.grpc_listen_port"; nil if there is none.

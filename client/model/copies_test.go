@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/ring"
-	"github.com/ringctl/ringctl/internal/testsize"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 // placedRange is a range of keys with the instances that a walk around the ring finds for it.

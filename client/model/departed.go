@@ -8,8 +8,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/ring"
-	"github.com/ringctl/ringctl/internal/humanize"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
+	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 // defaultTombstoneLife is the default of memberlist.left_ingesters_timeout.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/humanize"
+	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 // Difference is one field that differs between two views.

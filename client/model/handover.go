@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/humanize"
-	"github.com/ringctl/ringctl/internal/product"
+	"github.com/ringctl/ringctl/internal/cluster/product"
+	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 // HandoverStage is the progress of a [Handover].

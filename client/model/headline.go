@@ -3,8 +3,8 @@ package model
 import (
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/ringapi"
-	"github.com/ringctl/ringctl/internal/product"
+	"github.com/ringctl/ringctl/internal/cluster/product"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
 // Service is the state of one kind of request.

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/ringctl/ringctl/internal/humanize"
-	"github.com/ringctl/ringctl/internal/product"
+	"github.com/ringctl/ringctl/internal/cluster/product"
+	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 // headlineWidth is the room for a line of a headline in 80 columns, beside the verdict and the margins of the

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // Health is the judgement whether an instance can serve requests now. It is based on all evidence: the heartbeat, the gossip

@@ -3,7 +3,7 @@ package model
 import (
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // JobRebalance is the job in the lease of a rebalance.

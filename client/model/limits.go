@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/ringctl/ringctl/internal/product"
+	"github.com/ringctl/ringctl/internal/cluster/product"
 )
 
 // limits returns the costs of a change. bases has the change under each placement, and pauses is true if it may stop

@@ -7,8 +7,8 @@ import (
 
 	"github.com/ringctl/ringctl/client/clienttest"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/gossip"
-	"github.com/ringctl/ringctl/engine/partition"
+	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/partition"
 )
 
 // TestLookupNamesEarlierPartitions writes a key while its partition is inactive, activates the partition, and looks the key up.

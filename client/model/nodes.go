@@ -5,8 +5,8 @@ import (
 	"net"
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/gossip"
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // nodeStatus is the state of an instance's gossip node, from best to worst.

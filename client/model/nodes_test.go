@@ -6,7 +6,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/clienttest"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip"
 )
 
 // TestNodesWithOneName kills one of three processes whose nodes are all named after their machine.

@@ -4,7 +4,7 @@ import (
 	"math"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // Overlaps records which instances of a ring store the same keys. It is immutable, and stays valid for later snapshots

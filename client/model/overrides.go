@@ -1,6 +1,6 @@
 package model
 
-import "github.com/ringctl/ringctl/internal/product"
+import "github.com/ringctl/ringctl/internal/cluster/product"
 
 // Overrides holds the limits of tenants as a distributor shows them. It is immutable, and nil if nothing is known.
 type Overrides struct {

@@ -3,7 +3,7 @@ package model
 import (
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // Placement returns the ring that places the keys of r, without its read-only instances. It is nil for a snapshot that

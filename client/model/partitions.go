@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/partition"
-	"github.com/ringctl/ringctl/internal/product"
+	"github.com/ringctl/ringctl/internal/cluster/partition"
+	"github.com/ringctl/ringctl/internal/cluster/product"
 )
 
 // partitionRules describes which owners of a partition ring requests need.

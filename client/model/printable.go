@@ -9,10 +9,10 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/ringctl/ringctl/engine/naming"
-	"github.com/ringctl/ringctl/engine/partition"
-	"github.com/ringctl/ringctl/engine/ring"
-	"github.com/ringctl/ringctl/internal/shell"
+	"github.com/ringctl/ringctl/internal/cluster/partition"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
+	"github.com/ringctl/ringctl/internal/support/naming"
+	"github.com/ringctl/ringctl/internal/support/shell"
 )
 
 // Printable escapes the characters of a name that could control a terminal or forge lines, as in `\x1b`. Names of the usual

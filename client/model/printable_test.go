@@ -9,9 +9,9 @@ import (
 	"unicode"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/gossip"
-	"github.com/ringctl/ringctl/engine/partition"
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/partition"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 var hostileNames = []string{"\x1b]52;c;aGk=\a", "a\nOK forged line", "\xff\xfe", "x\u202egpj", "a b; rm -rf /", "$(id)", "`id`", "it's", "--force", "", `a\x1b`, `ingester\x2d0`}

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/gossip"
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // TestProfiles checks for each ring of each product what failures mean: the verdicts with one instance failed, with two and

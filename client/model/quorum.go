@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // QuorumOf judges a ring for ring.Write or ring.Read; nil means that it has no such quorum. In a ring of KindQuorum, a write

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/ring"
-	"github.com/ringctl/ringctl/internal/product"
+	"github.com/ringctl/ringctl/internal/cluster/product"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // Readiness is the result of probing the process of an instance. It is "" in a snapshot without probes.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ringctl/ringctl/engine/ring"
-	"github.com/ringctl/ringctl/internal/humanize"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
+	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 // This file turns the failures of scenarios into English: in the present tense for verdicts, and in the conditional for

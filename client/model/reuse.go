@@ -5,9 +5,9 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/gossip"
-	"github.com/ringctl/ringctl/engine/partition"
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/partition"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // reuse shares unchanged parts of the previous snapshot, if any. While only heartbeats change, that is nearly everything:

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // scenario is one state in which a ring may be, with nothing left unknown. Its methods are the only rules for which

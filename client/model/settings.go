@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/product"
+	"github.com/ringctl/ringctl/internal/cluster/product"
 )
 
 // Source names the origin of a ring's settings.

@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // withShards returns the write quorum of the worst shard if that is worse than whole, the quorum of the whole ring.

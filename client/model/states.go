@@ -3,8 +3,8 @@ package model
 import (
 	"maps"
 
-	"github.com/ringctl/ringctl/engine/ring"
-	"github.com/ringctl/ringctl/internal/product"
+	"github.com/ringctl/ringctl/internal/cluster/product"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // PageState returns the state that a ring page names. UNHEALTHY replaces the state there and reads as ACTIVE, because

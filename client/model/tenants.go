@@ -4,8 +4,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/partition"
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/partition"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // OtherTenants stands for all tenants that use the whole ring.

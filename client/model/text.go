@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/gossip"
-	"github.com/ringctl/ringctl/internal/humanize"
+	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 // NotFound creates an error that suggests the nearest known names.

@@ -3,8 +3,8 @@ package model
 import (
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/ring"
-	"github.com/ringctl/ringctl/internal/product"
+	"github.com/ringctl/ringctl/internal/cluster/product"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // ingesters returns the rules of the product for the ring's recent data; the zero value for other rings. Keys may

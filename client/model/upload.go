@@ -3,7 +3,7 @@ package model
 import (
 	"time"
 
-	"github.com/ringctl/ringctl/internal/product"
+	"github.com/ringctl/ringctl/internal/cluster/product"
 )
 
 // UploadState is the progress of an [Upload].

@@ -16,7 +16,7 @@ import (
 	"github.com/ringctl/ringctl/cmd/ringctl/command"
 	"github.com/ringctl/ringctl/cmd/ringctl/demo"
 	"github.com/ringctl/ringctl/cmd/ringctl/settings"
-	"github.com/ringctl/ringctl/internal/traceclient"
+	"github.com/ringctl/ringctl/internal/tracing/traceclient"
 )
 
 // demoOptions are the flags of ringctl demo.

@@ -21,9 +21,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/client/kube"
 	"github.com/ringctl/ringctl/cmd/ringctl/command"
-	"github.com/ringctl/ringctl/engine/security"
+	"github.com/ringctl/ringctl/internal/ops/kube"
+	"github.com/ringctl/ringctl/internal/support/security"
 )
 
 // TestPortForward connects to pods through kubectl port-forward, which ends if a member resets a connection. Members must

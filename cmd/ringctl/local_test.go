@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/security"
+	"github.com/ringctl/ringctl/internal/support/security"
 	"go.yaml.in/yaml/v3"
 )
 

@@ -20,10 +20,10 @@ import (
 
 	"github.com/ringctl/ringctl/client/clienttest"
 	"github.com/ringctl/ringctl/cmd/ringctl/command"
-	"github.com/ringctl/ringctl/engine/partition"
-	"github.com/ringctl/ringctl/engine/ring"
-	"github.com/ringctl/ringctl/engine/ringapi"
-	"github.com/ringctl/ringctl/internal/testbin"
+	"github.com/ringctl/ringctl/internal/cluster/partition"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
+	"github.com/ringctl/ringctl/internal/testing/testbin"
 )
 
 func TestMain(m *testing.M) {

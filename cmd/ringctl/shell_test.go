@@ -13,7 +13,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/ringctl/ringctl/tui/terminal"
+	"github.com/ringctl/ringctl/internal/testing/terminal"
 )
 
 // TestCompletionInBash completes names from a cluster, with and without the package bash-completion.

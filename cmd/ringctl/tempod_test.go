@@ -15,9 +15,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/await"
-	"github.com/ringctl/ringctl/internal/testbin"
-	"github.com/ringctl/ringctl/internal/testsize"
+	"github.com/ringctl/ringctl/internal/testing/await"
+	"github.com/ringctl/ringctl/internal/testing/testbin"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 // program returns the path of a binary.

@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client/clienttest"
-	"github.com/ringctl/ringctl/engine/partition"
-	"github.com/ringctl/ringctl/engine/ring"
-	"github.com/ringctl/ringctl/tui/terminal"
+	"github.com/ringctl/ringctl/internal/cluster/partition"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
+	"github.com/ringctl/ringctl/internal/testing/terminal"
 )
 
 // The size of the cluster.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/clienttest"
-	"github.com/ringctl/ringctl/tui/terminal"
+	"github.com/ringctl/ringctl/internal/testing/terminal"
 )
 
 // programs returns both binaries for tests that use a real terminal.

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/security"
-	"github.com/ringctl/ringctl/engine/trace"
-	"github.com/ringctl/ringctl/internal/tracetree/treetest"
+	"github.com/ringctl/ringctl/internal/spans/trace"
+	"github.com/ringctl/ringctl/internal/support/security"
+	"github.com/ringctl/ringctl/internal/tracing/tracetree/treetest"
 )
 
 const tracesConfig = `multitenancy_enabled: true

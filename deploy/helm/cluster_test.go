@@ -7,6 +7,7 @@ import (
 	"encoding/base64"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"os"
 	"os/exec"
@@ -16,8 +17,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/bucket/s3"
-	"github.com/ringctl/ringctl/engine/tempoblock/tempotest"
+	"github.com/minio/minio-go/v7"
+	"github.com/minio/minio-go/v7/pkg/credentials"
+
+	"github.com/ringctl/ringctl/internal/testing/tempotest"
 )
 
 // patience bounds every wait on a busy machine.
@@ -206,14 +209,22 @@ func startS3(t *testing.T) {
 	kubectl(t, "rollout", "status", "--namespace=default", "daemonset/s3", "--timeout=2m")
 }
 
-// tempoBucket returns the bucket that tempod shares with Tempo.
-func tempoBucket(t *testing.T) *s3.Bucket {
+// sharedBucket is the bucket that tempod shares with Tempo.
+type sharedBucket struct{ client *minio.Client }
+
+func (b sharedBucket) Put(ctx context.Context, name string, r io.Reader, size int64) error {
+	_, err := b.client.PutObject(ctx, "traces", name, r, size, minio.PutObjectOptions{})
+	return err
+}
+
+func tempoBucket(t *testing.T) sharedBucket {
 	t.Helper()
-	b, err := s3.Open(t.Context(), s3.Config{Bucket: "traces", Endpoint: address(t, "s3", "7070"), Region: "us-east-1", Insecure: true, ForcePathStyle: true, AccessKey: "testkey", SecretKey: "testsecret"})
+	client, err := minio.New(address(t, "s3", "7070"), &minio.Options{Region: "us-east-1",
+		BucketLookup: minio.BucketLookupPath, Creds: credentials.NewStaticV4("testkey", "testsecret", "")})
 	if err != nil {
 		t.Fatal(err)
 	}
-	return b
+	return sharedBucket{client}
 }
 
 // awaitTempoTraces waits until the traces of Tempo's blocks are found.

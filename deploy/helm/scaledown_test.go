@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
 // These steps of TestGuardedDrain change nothing but the replicas of StatefulSets.

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ringctl/ringctl/internal/reference"
+	"github.com/ringctl/ringctl/internal/testing/reference"
 )
 
 // Freezing reports whether Check adds the current names to its list.

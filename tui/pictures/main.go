@@ -18,7 +18,7 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/ringctl/ringctl/tui/terminal"
+	"github.com/ringctl/ringctl/internal/testing/terminal"
 )
 
 func main() {

@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"syscall"
 
-	"github.com/ringctl/ringctl/tui/terminal"
+	"github.com/ringctl/ringctl/internal/testing/terminal"
 )
 
 // all creates all pictures.

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client"
-	"github.com/ringctl/ringctl/internal/humanize"
-	"github.com/ringctl/ringctl/internal/shell"
+	"github.com/ringctl/ringctl/internal/support/humanize"
+	"github.com/ringctl/ringctl/internal/support/shell"
 )
 
 // Change is a change requested by the user.

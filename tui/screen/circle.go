@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/tracks"
+	"github.com/ringctl/ringctl/internal/ops/tracks"
 	"github.com/ringctl/ringctl/tui/widget"
 )
 

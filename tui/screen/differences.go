@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/explore"
+	"github.com/ringctl/ringctl/internal/tracing/explore"
 	"github.com/ringctl/ringctl/tui/widget"
 )
 

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/trace"
-	"github.com/ringctl/ringctl/internal/tracks"
+	"github.com/ringctl/ringctl/internal/ops/tracks"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/tui/viewmodel"
 	"github.com/ringctl/ringctl/tui/widget"
 )

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/load"
-	"github.com/ringctl/ringctl/internal/tracks"
+	"github.com/ringctl/ringctl/internal/judge/load"
+	"github.com/ringctl/ringctl/internal/ops/tracks"
 	"github.com/ringctl/ringctl/tui/viewmodel"
 	"github.com/ringctl/ringctl/tui/widget"
 )

@@ -3,7 +3,7 @@ package screen
 import (
 	"slices"
 
-	"github.com/ringctl/ringctl/internal/tracks"
+	"github.com/ringctl/ringctl/internal/ops/tracks"
 	"github.com/ringctl/ringctl/tui/widget"
 )
 

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/load"
-	"github.com/ringctl/ringctl/internal/tracks"
+	"github.com/ringctl/ringctl/internal/judge/load"
+	"github.com/ringctl/ringctl/internal/ops/tracks"
 )
 
 // Scene is the data of all screens at one moment. It is immutable and can be shared.

@@ -12,8 +12,8 @@ import (
 
 	"github.com/ringctl/ringctl/client/internal/transport"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/ringapi"
-	"github.com/ringctl/ringctl/internal/lease"
+	"github.com/ringctl/ringctl/internal/cluster/lease"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
 // Store keeps the leases of a cluster.

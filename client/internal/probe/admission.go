@@ -6,8 +6,8 @@ import (
 
 	"github.com/ringctl/ringctl/client/internal/transport"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/ringapi"
-	"github.com/ringctl/ringctl/internal/product"
+	"github.com/ringctl/ringctl/internal/cluster/product"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
 // tenantCount has what a tenant has sent to a distributor, and what was refused there for any reason. late is what an

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/product"
+	"github.com/ringctl/ringctl/internal/cluster/product"
 )
 
 // overridesLife is the time for which rounds share a reading of the overrides. Servers reload them about as often.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client/internal/transport"
-	"github.com/ringctl/ringctl/internal/product"
+	"github.com/ringctl/ringctl/internal/cluster/product"
 )
 
 func TestLimitsAreNoFailures(t *testing.T) {

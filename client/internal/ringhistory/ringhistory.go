@@ -7,7 +7,7 @@ import (
 	"maps"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // precision bounds the error of the time of a departure.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client/internal/ringhistory"
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 const (

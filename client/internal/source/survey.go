@@ -10,7 +10,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/internal/transport"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip"
 )
 
 // pullBytes bounds the size of the states that are read at once, unless a single one is larger.

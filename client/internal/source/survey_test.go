@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/ringctl/ringctl/client/internal/transport"
-	"github.com/ringctl/ringctl/engine/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip"
 )
 
 // TestUnreachableNodesArePrintable checks the name of a node that gives no view, which reaches the terminal of an

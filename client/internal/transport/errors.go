@@ -8,8 +8,8 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/gossip"
-	"github.com/ringctl/ringctl/engine/naming"
+	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/support/naming"
 )
 
 // MaxReason bounds a text with which a process explains a failure.

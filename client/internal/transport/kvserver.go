@@ -10,9 +10,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/kv"
-	"github.com/ringctl/ringctl/engine/kv/consulkv"
-	"github.com/ringctl/ringctl/engine/kv/etcdkv"
+	"github.com/ringctl/ringctl/internal/cluster/kv"
+	"github.com/ringctl/ringctl/internal/cluster/kv/consulkv"
+	"github.com/ringctl/ringctl/internal/cluster/kv/etcdkv"
 )
 
 // KVServer is an etcd or Consul. Credentials come from the variables that their own command lines read.

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client"
-	"github.com/ringctl/ringctl/client/kube"
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/ops/kube"
 )
 
 // config merges flags over the context.

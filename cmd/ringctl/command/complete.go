@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/resolve"
+	"github.com/ringctl/ringctl/internal/ops/resolve"
 )
 
 // bashWords replaces the package bash-completion where it is not installed: it splits the line at spaces.

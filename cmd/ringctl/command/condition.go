@@ -8,7 +8,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
-	"github.com/ringctl/ringctl/internal/resolve"
+	"github.com/ringctl/ringctl/internal/ops/resolve"
 )
 
 // condition reports whether views meet a condition, and otherwise what is missing.

@@ -14,7 +14,7 @@ import (
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
-	"github.com/ringctl/ringctl/internal/shell"
+	"github.com/ringctl/ringctl/internal/support/shell"
 )
 
 // drainOptions are the flags of ringctl partition drain.

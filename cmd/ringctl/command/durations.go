@@ -4,7 +4,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/ringctl/ringctl/internal/humanize"
+	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 // acceptDays lets every duration flag of c and its subcommands take days and weeks.

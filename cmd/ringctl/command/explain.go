@@ -10,7 +10,7 @@ import (
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
-	"github.com/ringctl/ringctl/internal/resolve"
+	"github.com/ringctl/ringctl/internal/ops/resolve"
 )
 
 func newExplainCommand(f *factory) *cobra.Command {

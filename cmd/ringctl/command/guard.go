@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ringctl/ringctl/cmd/ringctl/monitor"
-	"github.com/ringctl/ringctl/internal/guard"
+	"github.com/ringctl/ringctl/internal/ops/guard"
 )
 
 // guardTimeout is the guard's default for --timeout. A decision reads all nodes twice within the webhook's timeout.

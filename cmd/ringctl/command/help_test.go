@@ -15,7 +15,7 @@ import (
 
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/script"
+	"github.com/ringctl/ringctl/internal/testing/script"
 )
 
 func testEnv(args ...string) (Env, *bytes.Buffer, *bytes.Buffer) {

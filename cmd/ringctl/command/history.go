@@ -12,10 +12,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/ringctl/ringctl/client/history"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
-	"github.com/ringctl/ringctl/internal/humanize"
+	"github.com/ringctl/ringctl/internal/ops/history"
+	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 func newHistoryCommand(f *factory) *cobra.Command {

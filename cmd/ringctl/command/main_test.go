@@ -3,7 +3,7 @@ package command
 import (
 	"testing"
 
-	"github.com/ringctl/ringctl/internal/testbin"
+	"github.com/ringctl/ringctl/internal/testing/testbin"
 )
 
 func TestMain(m *testing.M) {

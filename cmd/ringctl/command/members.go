@@ -13,9 +13,9 @@ import (
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
-	"github.com/ringctl/ringctl/internal/load"
-	"github.com/ringctl/ringctl/internal/resolve"
-	"github.com/ringctl/ringctl/internal/shell"
+	"github.com/ringctl/ringctl/internal/judge/load"
+	"github.com/ringctl/ringctl/internal/ops/resolve"
+	"github.com/ringctl/ringctl/internal/support/shell"
 )
 
 // selector selects instances that meet all conditions.

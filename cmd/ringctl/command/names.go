@@ -8,7 +8,7 @@ import (
 
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/resolve"
+	"github.com/ringctl/ringctl/internal/ops/resolve"
 )
 
 // namer turns a user's input into the exact names of one view. It prints each resolved name, and warns about

@@ -13,7 +13,7 @@ import (
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/settings"
-	"github.com/ringctl/ringctl/internal/traceclient"
+	"github.com/ringctl/ringctl/internal/tracing/traceclient"
 )
 
 // Top configures the dashboard.

@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
-	"github.com/ringctl/ringctl/internal/explore"
+	"github.com/ringctl/ringctl/internal/tracing/explore"
 )
 
 // tracesCompareOptions are the flags of ringctl traces compare.

@@ -14,7 +14,7 @@ import (
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/settings"
-	"github.com/ringctl/ringctl/internal/traceclient"
+	"github.com/ringctl/ringctl/internal/tracing/traceclient"
 )
 
 // traceOptions are the flags with which a command reaches the traces of a cluster.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/ringctl/ringctl/internal/traceclient"
+	"github.com/ringctl/ringctl/internal/tracing/traceclient"
 )
 
 // coverOptions are the flags with which a deletion or an export selects traces together with a query.

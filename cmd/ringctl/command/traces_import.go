@@ -13,9 +13,9 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
-	"github.com/ringctl/ringctl/internal/humanize"
-	"github.com/ringctl/ringctl/internal/traceclient"
-	"github.com/ringctl/ringctl/internal/tracefile"
+	"github.com/ringctl/ringctl/internal/support/humanize"
+	"github.com/ringctl/ringctl/internal/tracing/traceclient"
+	"github.com/ringctl/ringctl/internal/tracing/tracefile"
 )
 
 // tracesImportOptions are the flags of ringctl traces import.

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
-	"github.com/ringctl/ringctl/internal/traceclient"
+	"github.com/ringctl/ringctl/internal/tracing/traceclient"
 )
 
 // transferProgress reports an export or import on standard error: in one changing line on a terminal, and otherwise in a new

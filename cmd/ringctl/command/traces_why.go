@@ -7,8 +7,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
-	"github.com/ringctl/ringctl/internal/explore"
-	"github.com/ringctl/ringctl/internal/shell"
+	"github.com/ringctl/ringctl/internal/support/shell"
+	"github.com/ringctl/ringctl/internal/tracing/explore"
 )
 
 // tracesWhyOptions are the flags of ringctl traces why and ringctl traces map.

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
-	"github.com/ringctl/ringctl/internal/release"
+	"github.com/ringctl/ringctl/internal/support/release"
 )
 
 // buildInfo describes the binary: a document of kind Version.

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/testbin"
+	"github.com/ringctl/ringctl/internal/testing/testbin"
 )
 
 func TestAdditions(t *testing.T) {

@@ -14,9 +14,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/folderlock"
-	"github.com/ringctl/ringctl/internal/testbin"
-	"github.com/ringctl/ringctl/internal/testsize"
+	"github.com/ringctl/ringctl/internal/support/folderlock"
+	"github.com/ringctl/ringctl/internal/testing/testbin"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 // TestMain also runs the demo that a test kills.

@@ -4,9 +4,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/explore"
-	"github.com/ringctl/ringctl/internal/explore/exploretest"
-	"github.com/ringctl/ringctl/internal/testsize"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
+	"github.com/ringctl/ringctl/internal/tracing/explore"
+	"github.com/ringctl/ringctl/internal/tracing/explore/exploretest"
 )
 
 // TestTheCauseIsThereFromTheStart compares the slow spans of the history with the others.

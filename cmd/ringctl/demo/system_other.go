@@ -8,7 +8,7 @@ import (
 	"os"
 	"os/exec"
 
-	"github.com/ringctl/ringctl/engine/folderlock"
+	"github.com/ringctl/ringctl/internal/support/folderlock"
 )
 
 // detach does nothing: the processes stop by themselves after Ctrl-C.

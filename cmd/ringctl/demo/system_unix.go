@@ -8,7 +8,7 @@ import (
 	"os/exec"
 	"syscall"
 
-	"github.com/ringctl/ringctl/engine/folderlock"
+	"github.com/ringctl/ringctl/internal/support/folderlock"
 )
 
 // detach protects a process from Ctrl-C at the terminal, because the demo stops it.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/explore"
+	"github.com/ringctl/ringctl/internal/tracing/explore"
 )
 
 // maxChartWidth holds 60 steps, and one more for a range that is not aligned to them.

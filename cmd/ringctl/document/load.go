@@ -9,7 +9,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
-	"github.com/ringctl/ringctl/internal/load"
+	"github.com/ringctl/ringctl/internal/judge/load"
 )
 
 func warnIf(warn bool, text string) render.Cell {

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
-	"github.com/ringctl/ringctl/internal/explore"
+	"github.com/ringctl/ringctl/internal/tracing/explore"
 )
 
 // TraceOrigins describes the origins of a change: in sentences for people, and as a table for CSV.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
-	"github.com/ringctl/ringctl/internal/load"
+	"github.com/ringctl/ringctl/internal/judge/load"
 )
 
 // Partition is a partition and its ring: a document of kind PartitionList.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
-	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
 // SpanLog lists the consumers of each partition of the Kafka topic, like kafka-consumer-groups.sh --describe.

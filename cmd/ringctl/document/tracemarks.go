@@ -3,7 +3,7 @@ package document
 import (
 	"cmp"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
-	"github.com/ringctl/ringctl/internal/traceapi"
+	"github.com/ringctl/ringctl/internal/spans/traceapi"
 )
 
 // TraceDeletion is the result of ringctl traces delete.

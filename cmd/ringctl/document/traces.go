@@ -10,9 +10,9 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
-	"github.com/ringctl/ringctl/internal/humanize"
-	"github.com/ringctl/ringctl/internal/traceclient"
-	"github.com/ringctl/ringctl/internal/tracetree"
+	"github.com/ringctl/ringctl/internal/support/humanize"
+	"github.com/ringctl/ringctl/internal/tracing/traceclient"
+	"github.com/ringctl/ringctl/internal/tracing/tracetree"
 )
 
 // TraceLayout controls the tables of traces.

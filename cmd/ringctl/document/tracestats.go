@@ -4,8 +4,8 @@ import (
 	"fmt"
 
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
-	"github.com/ringctl/ringctl/internal/explore"
-	"github.com/ringctl/ringctl/internal/tracetree"
+	"github.com/ringctl/ringctl/internal/tracing/explore"
+	"github.com/ringctl/ringctl/internal/tracing/tracetree"
 )
 
 // TraceStats lists the operations of a trace with their share of its duration.

@@ -12,7 +12,7 @@ import (
 
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/httpserve"
+	"github.com/ringctl/ringctl/internal/support/httpserve"
 )
 
 // Cluster reads the views of all members. *client.Client implements it.

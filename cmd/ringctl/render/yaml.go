@@ -6,7 +6,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/ringctl/ringctl/internal/yamltree"
+	"github.com/ringctl/ringctl/internal/support/yamltree"
 )
 
 // writeYAML converts the JSON form, so that names, order and omissions are the same in both.

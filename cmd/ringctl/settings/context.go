@@ -15,8 +15,8 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/ringctl/ringctl/engine/durable"
-	"github.com/ringctl/ringctl/internal/humanize"
+	"github.com/ringctl/ringctl/internal/support/durable"
+	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 // Duration is a time.Duration written as text like "1m30s" in YAML and JSON.

@@ -10,9 +10,9 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/durable"
-	"github.com/ringctl/ringctl/engine/folderlock"
-	"github.com/ringctl/ringctl/internal/clock"
+	"github.com/ringctl/ringctl/internal/support/clock"
+	"github.com/ringctl/ringctl/internal/support/durable"
+	"github.com/ringctl/ringctl/internal/support/folderlock"
 )
 
 func (d Dirs) markPath(name string) string {

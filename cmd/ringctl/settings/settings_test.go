@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/cmd/ringctl/settings"
-	"github.com/ringctl/ringctl/engine/security"
+	"github.com/ringctl/ringctl/internal/support/security"
 )
 
 func dirs(t *testing.T) settings.Dirs {

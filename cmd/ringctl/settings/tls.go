@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"os"
 
-	"github.com/ringctl/ringctl/engine/security"
+	"github.com/ringctl/ringctl/internal/support/security"
 )
 
 // fromSecret returns the configuration for clusters whose nodes share a secret.

@@ -8,10 +8,10 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/bucket"
-	"github.com/ringctl/ringctl/engine/bucket/gcs"
-	"github.com/ringctl/ringctl/engine/bucket/s3"
-	"github.com/ringctl/ringctl/internal/testsize"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
+	"github.com/ringctl/ringctl/engine/internal/bucket/gcs"
+	"github.com/ringctl/ringctl/engine/internal/bucket/s3"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 func TestOpenTellsOutagesFromMistakes(t *testing.T) {

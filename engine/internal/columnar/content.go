@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // Contents returns the [trace.Content] of rows, which must ascend. Where the segment does not store it, this reads the

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/ringctl/ringctl/engine/gap"
+	"github.com/ringctl/ringctl/engine/internal/support/gap"
 )
 
 // Damage records the rows that segments cannot read for one request. A segment that finds unreadable rows adds them and

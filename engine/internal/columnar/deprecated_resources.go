@@ -3,7 +3,7 @@ package columnar
 import (
 	"context"
 
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // ResourceFinder is a Segment that may find some resources without its whole table.

@@ -5,7 +5,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // MaxFinds is the number of traces up to which [EachTrace] asks bloom filters before it reads the ids of a segment.

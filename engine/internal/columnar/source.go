@@ -3,7 +3,7 @@ package columnar
 import (
 	"context"
 
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // Source is a block or a snapshot of a replica's recent data: a list of segments that do not change while they are

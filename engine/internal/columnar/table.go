@@ -8,8 +8,8 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 
-	"github.com/ringctl/ringctl/engine/internal/domain/groupset"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/engine/internal/columnar/groupset"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // Table contains the resources or scopes of a block, with each attribute that they share stored once. Immutable.

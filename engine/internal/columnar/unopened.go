@@ -3,7 +3,7 @@ package columnar
 import (
 	"context"
 
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // Unopened stands for a source that could not be opened, so that a list of sources need not leave it out silently.

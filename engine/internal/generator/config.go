@@ -3,7 +3,7 @@ package generator
 import (
 	"time"
 
-	"github.com/ringctl/ringctl/engine/tenant"
+	"github.com/ringctl/ringctl/internal/spans/tenant"
 )
 
 // Config configures a generator. The limits of a tenant override it.

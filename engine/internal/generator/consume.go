@@ -9,7 +9,7 @@ import (
 	dto "github.com/prometheus/client_model/go"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/ringctl/ringctl/engine/spanlog"
+	"github.com/ringctl/ringctl/internal/cluster/spanlog"
 )
 
 // Group is the default consumer group of metrics-generators, the same as Tempo's.

@@ -12,11 +12,11 @@ import (
 
 	dto "github.com/prometheus/client_model/go"
 
-	"github.com/ringctl/ringctl/engine/generator/processor"
-	"github.com/ringctl/ringctl/engine/generator/registry"
-	"github.com/ringctl/ringctl/engine/generator/remotewrite"
-	"github.com/ringctl/ringctl/engine/tenant"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/engine/internal/generator/processor"
+	"github.com/ringctl/ringctl/engine/internal/generator/registry"
+	"github.com/ringctl/ringctl/engine/internal/generator/remotewrite"
+	"github.com/ringctl/ringctl/internal/spans/tenant"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // instance generates the metrics of one tenant.

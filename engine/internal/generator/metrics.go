@@ -3,10 +3,10 @@ package generator
 import (
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/ringctl/ringctl/engine/generator/processor"
-	"github.com/ringctl/ringctl/engine/generator/registry"
-	"github.com/ringctl/ringctl/engine/metric"
-	"github.com/ringctl/ringctl/engine/spanlog"
+	"github.com/ringctl/ringctl/engine/internal/generator/processor"
+	"github.com/ringctl/ringctl/engine/internal/generator/registry"
+	"github.com/ringctl/ringctl/internal/cluster/spanlog"
+	"github.com/ringctl/ringctl/internal/support/metric"
 )
 
 // metrics of the generator about itself. Names are those of Tempo, so that its dashboards and alerts work.

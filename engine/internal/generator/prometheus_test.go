@@ -18,9 +18,9 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/ringctl/ringctl/engine/generator/remotewrite"
-	"github.com/ringctl/ringctl/engine/tenant"
-	"github.com/ringctl/ringctl/internal/await"
+	"github.com/ringctl/ringctl/engine/internal/generator/remotewrite"
+	"github.com/ringctl/ringctl/internal/spans/tenant"
+	"github.com/ringctl/ringctl/internal/testing/await"
 )
 
 // TestPrometheus sends to a real Prometheus, which also scrapes, and evaluates the rules in contrib.
@@ -29,7 +29,7 @@ func TestPrometheus(t *testing.T) {
 	if binary == "" {
 		t.Skip("set RINGCTL_TEST_PROMETHEUS to the path of prometheus")
 	}
-	rules, err := filepath.Abs("../../contrib/prometheus/tempod-generator-rules.yaml")
+	rules, err := filepath.Abs("../../../contrib/prometheus/tempod-generator-rules.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}

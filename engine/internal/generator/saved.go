@@ -14,8 +14,8 @@ import (
 	"github.com/prometheus/common/expfmt"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/ringctl/ringctl/engine/durable"
 	"github.com/ringctl/ringctl/engine/internal/support/checksum"
+	"github.com/ringctl/ringctl/internal/support/durable"
 )
 
 // savedFamilies builds the file with the metrics of a tenant, in the protobuf form of Prometheus' exposition format.

@@ -17,8 +17,8 @@ import (
 	writev2 "github.com/prometheus/client_golang/exp/api/remote/genproto/v2"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/ringctl/ringctl/engine/generator/remotewrite"
-	"github.com/ringctl/ringctl/engine/tenant"
+	"github.com/ringctl/ringctl/engine/internal/generator/remotewrite"
+	"github.com/ringctl/ringctl/internal/spans/tenant"
 )
 
 // TestRemoteWriteFollowsTheSpecification sends series of all kinds to a receiver that accepts only what the specification of

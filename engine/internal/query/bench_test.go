@@ -6,11 +6,11 @@ import (
 	"math/rand"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/query/metrics"
-	"github.com/ringctl/ringctl/engine/query/querytest"
-	"github.com/ringctl/ringctl/engine/query/search"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/engine/internal/query/metrics"
+	"github.com/ringctl/ringctl/engine/internal/query/querytest"
+	"github.com/ringctl/ringctl/engine/internal/query/search"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // shop returns a segment of about 64 k spans in 4,096 traces of a web shop.

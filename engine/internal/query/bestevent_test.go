@@ -3,8 +3,8 @@ package query_test
 import (
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/query/querytest"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/engine/internal/query/querytest"
 )
 
 func TestALaterEventThatMeetsMoreConditionsWins(t *testing.T) {

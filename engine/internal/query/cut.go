@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/query/search"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/engine/internal/query/search"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // TraceExceeds reports whether the trace has more than limit bytes, or had before it was cut; 0 is no limit.

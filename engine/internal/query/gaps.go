@@ -1,7 +1,7 @@
 package query
 
 import (
-	"github.com/ringctl/ringctl/engine/gap"
+	"github.com/ringctl/ringctl/engine/internal/support/gap"
 )
 
 // AddGaps records what could not be queried.

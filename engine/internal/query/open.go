@@ -3,7 +3,7 @@ package query
 import (
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // A trace may begin in an old block and continue in recent data, hours later. Different jobs read these parts.

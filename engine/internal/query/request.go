@@ -5,13 +5,13 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/ringctl/ringctl/engine/gap"
-	"github.com/ringctl/ringctl/engine/query/dedup"
-	"github.com/ringctl/ringctl/engine/query/metrics"
-	"github.com/ringctl/ringctl/engine/query/search"
-	"github.com/ringctl/ringctl/engine/query/tags"
-	"github.com/ringctl/ringctl/engine/trace"
-	"github.com/ringctl/ringctl/engine/traceql"
+	"github.com/ringctl/ringctl/engine/internal/query/dedup"
+	"github.com/ringctl/ringctl/engine/internal/query/metrics"
+	"github.com/ringctl/ringctl/engine/internal/query/search"
+	"github.com/ringctl/ringctl/engine/internal/query/tags"
+	"github.com/ringctl/ringctl/engine/internal/support/gap"
+	"github.com/ringctl/ringctl/internal/spans/trace"
+	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
 
 // Request asks for spans of one tenant. Exactly one of TraceID, Search, Metrics, Tags and TagValues is set.

@@ -1,8 +1,8 @@
 package query
 
 import (
-	"github.com/ringctl/ringctl/engine/query/dedup"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/engine/internal/query/dedup"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // Split tells a live-store its part in evaluating traces whose spans are in several partitions. That happens when

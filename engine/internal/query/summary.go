@@ -3,8 +3,8 @@ package query
 import (
 	"context"
 
-	"github.com/ringctl/ringctl/engine/internal/domain/summary"
-	"github.com/ringctl/ringctl/engine/query/metrics"
+	"github.com/ringctl/ringctl/engine/internal/query/metrics"
+	"github.com/ringctl/ringctl/engine/internal/query/summary"
 )
 
 // SummaryNeeds returns what the request asks of summaries, or nil if they cannot answer it.

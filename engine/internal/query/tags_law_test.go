@@ -7,12 +7,12 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/query/querytest"
-	"github.com/ringctl/ringctl/engine/query/search"
-	"github.com/ringctl/ringctl/engine/query/tags"
-	"github.com/ringctl/ringctl/engine/traceql"
-	"github.com/ringctl/ringctl/internal/testsize"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/engine/internal/query/querytest"
+	"github.com/ringctl/ringctl/engine/internal/query/search"
+	"github.com/ringctl/ringctl/engine/internal/query/tags"
+	"github.com/ringctl/ringctl/internal/spans/traceql"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 // tagLines formats a result like Reference.Tags, without intrinsics.

@@ -8,7 +8,7 @@ import (
 	"io"
 	"net"
 
-	"github.com/ringctl/ringctl/engine/gossip/wire"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 )
 
 // Limits of a call, in bytes.

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/gossip/wire"
-	"github.com/ringctl/ringctl/engine/internal/transport/traffic"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
+	"github.com/ringctl/ringctl/internal/cluster/traffic"
 )
 
 // Config holds the settings of a [Cluster]. The YAML keys are those of Tempo's `memberlist` block; keys that exist

@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/gossip/wire"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 )
 
 // The errors of an exchange. Their text suggests the next step.

@@ -15,8 +15,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/gossip/wire"
-	"github.com/ringctl/ringctl/engine/security"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
+	"github.com/ringctl/ringctl/internal/support/security"
 )
 
 // loopback returns a configuration for a node on a local port.

@@ -7,7 +7,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
-	"github.com/ringctl/ringctl/engine/internal/transport/traffic"
+	"github.com/ringctl/ringctl/internal/cluster/traffic"
 )
 
 // LAN is a simulated network for the tests in package gossip_test, which use the real codecs of rings.

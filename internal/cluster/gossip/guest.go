@@ -16,7 +16,7 @@ import (
 
 	"github.com/hashicorp/memberlist"
 
-	"github.com/ringctl/ringctl/engine/gossip/wire"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 )
 
 // GuestConfig holds the addresses of a cluster and of the guest.

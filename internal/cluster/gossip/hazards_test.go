@@ -13,7 +13,7 @@ import (
 // script or vector
 // file.
 func TestHazardsAreHeld(t *testing.T) {
-	root := filepath.Join("..", "..")
+	root := filepath.Join("..", "..", "..")
 	page, err := os.ReadFile(filepath.Join(root, "docs", "development", "hazards.md"))
 	if err != nil {
 		t.Fatal(err)

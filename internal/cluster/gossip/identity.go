@@ -9,8 +9,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/gossip/wire"
-	"github.com/ringctl/ringctl/internal/clock"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
+	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
 // Identity tells a cluster from others that have the same label. Its source is the storage that the nodes share.

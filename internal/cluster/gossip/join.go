@@ -12,9 +12,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/security"
-	"github.com/ringctl/ringctl/internal/backoff"
-	"github.com/ringctl/ringctl/internal/clock"
+	"github.com/ringctl/ringctl/internal/support/backoff"
+	"github.com/ringctl/ringctl/internal/support/clock"
+	"github.com/ringctl/ringctl/internal/support/security"
 )
 
 // The errors with which Run fails at start.

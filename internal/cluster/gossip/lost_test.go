@@ -10,7 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/clock"
+	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
 func pass(t *testing.T, d time.Duration) {

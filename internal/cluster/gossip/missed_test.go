@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/clock"
+	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
 // TestMissedChangeIsRepeated makes a node miss a change that no heartbeat follows, such as that of a partition. It must

@@ -1,6 +1,6 @@
 package gossip
 
-import "github.com/ringctl/ringctl/engine/gossip/wire"
+import "github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 
 // The types of package wire that callers of this package need.
 type (

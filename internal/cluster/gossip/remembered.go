@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/clock"
+	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
 // A node that restarts while none of its seeds responds, such as the only seed of a cluster, would be alone until

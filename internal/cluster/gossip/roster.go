@@ -8,7 +8,7 @@ import (
 
 	"github.com/hashicorp/memberlist"
 
-	"github.com/ringctl/ringctl/engine/gossip/wire"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 )
 
 // roster is the list of living nodes, maintained from memberlist's events. memberlist's own list returns pointers to

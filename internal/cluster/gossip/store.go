@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/naming"
+	"github.com/ringctl/ringctl/internal/support/naming"
 )
 
 // The reasons why the store refuses a pair or an update.

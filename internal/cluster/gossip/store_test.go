@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/script"
+	"github.com/ringctl/ringctl/internal/testing/script"
 )
 
 // TestStoreScripts runs testdata/store*.txt: lines that begin with "> " are commands, followed by their results.

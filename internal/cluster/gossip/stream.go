@@ -4,7 +4,7 @@ import (
 	"io"
 	"net"
 
-	"github.com/ringctl/ringctl/engine/gossip/wire"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 )
 
 // streamConn is a stream as memberlist expects it: without label and compression when reading, with both when writing.

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"log/slog"
 
-	"github.com/ringctl/ringctl/engine/security"
+	"github.com/ringctl/ringctl/internal/support/security"
 )
 
 // TLS holds the TLS settings of the gossip port. Listening and dialing use the same certificate.

@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/clock"
+	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
 // toy is a value with the basic merge rule of rings: for each entry, the later timestamp wins.

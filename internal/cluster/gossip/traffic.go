@@ -4,7 +4,7 @@ import (
 	"context"
 	"net"
 
-	"github.com/ringctl/ringctl/engine/internal/transport/traffic"
+	"github.com/ringctl/ringctl/internal/cluster/traffic"
 )
 
 // meteredNetwork counts the bytes of the connections that a node opens.

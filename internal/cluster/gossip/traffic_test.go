@@ -9,7 +9,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/ringctl/ringctl/engine/internal/transport/traffic"
+	"github.com/ringctl/ringctl/internal/cluster/traffic"
 )
 
 // gossipBytes returns what a meter has counted of gossip, for one value of the label peer_zone.

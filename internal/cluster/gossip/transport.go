@@ -16,9 +16,9 @@ import (
 
 	"github.com/hashicorp/memberlist"
 
-	"github.com/ringctl/ringctl/engine/gossip/wire"
-	"github.com/ringctl/ringctl/engine/security"
-	"github.com/ringctl/ringctl/internal/backoff"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
+	"github.com/ringctl/ringctl/internal/support/backoff"
+	"github.com/ringctl/ringctl/internal/support/security"
 )
 
 // Network opens the connections of a node. Simulations replace it, see [Config].Network.

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/clock"
+	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
 const (

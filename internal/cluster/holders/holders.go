@@ -9,8 +9,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/ringapi"
-	"github.com/ringctl/ringctl/internal/humanize"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
+	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 // The values of [ringapi.Holder].Ring.

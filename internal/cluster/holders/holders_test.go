@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/ring"
-	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
 var noon = time.Date(2030, 1, 2, 12, 0, 0, 0, time.UTC)

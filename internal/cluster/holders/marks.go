@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/ring"
-	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
 // A replica publishes its record in its ring entry too, so that the record survives while the bucket is down.

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/backoff"
-	"github.com/ringctl/ringctl/internal/clock"
+	"github.com/ringctl/ringctl/internal/support/backoff"
+	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
 // Retry calls attempt until it reports that its result is final, at most tries times, with a pause before each

@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/kv"
+	"github.com/ringctl/ringctl/internal/cluster/kv"
 )
 
 // TestRetry checks that a final result is returned unchanged, other attempts are repeated after a pause, and the last

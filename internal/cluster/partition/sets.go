@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // oneOf returns the healthy owners of a partition, of which one zone must respond.

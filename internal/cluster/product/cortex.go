@@ -3,7 +3,7 @@ package product
 import (
 	"time"
 
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // ReadOnlyState is Cortex's state READONLY. Such an instance is read, and replaced in writes, like an ACTIVE one with

@@ -3,7 +3,7 @@ package product
 import (
 	"time"
 
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // loki describes Grafana Loki 3. Its sources are in github.com/grafana/loki.

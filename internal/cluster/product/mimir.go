@@ -3,7 +3,7 @@ package product
 import (
 	"time"
 
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // mimir describes Grafana Mimir, with classic and with ingest storage. Its sources are in github.com/grafana/mimir.

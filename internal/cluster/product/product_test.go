@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/product"
+	"github.com/ringctl/ringctl/internal/cluster/product"
 )
 
 func TestDescriptionsAreComplete(t *testing.T) {
@@ -118,7 +118,7 @@ func TestNoOtherCodeNamesAProduct(t *testing.T) {
 	exempt := regexp.MustCompile(`_test\.go$|/(product|demo|pictures|testbin|loadtest|exploretest)/|/democommand\.go$`)
 	files := token.NewFileSet()
 	for _, root := range []string{"client", "cmd/ringctl", "tui", "internal"} {
-		err := filepath.WalkDir(filepath.Join("..", "..", root), func(path string, _ fs.DirEntry, err error) error {
+		err := filepath.WalkDir(filepath.Join("..", "..", "..", root), func(path string, _ fs.DirEntry, err error) error {
 			if err != nil || filepath.Ext(path) != ".go" || exempt.MatchString(filepath.ToSlash(path)) {
 				return err
 			}

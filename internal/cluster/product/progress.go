@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
 // Sign describes how the metrics of a process show that some background work has stalled. A sign has one of three

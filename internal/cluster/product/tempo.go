@@ -3,7 +3,7 @@ package product
 import (
 	"time"
 
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // tempoPoll is the time until queries read a new block: one poll writes the tenant index, and another one reads it.

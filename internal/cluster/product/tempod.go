@@ -1,11 +1,11 @@
 package product
 
-import "github.com/ringctl/ringctl/engine/ring"
+import "github.com/ringctl/ringctl/internal/cluster/ring"
 
 // nativeExit needs no request over HTTP, because a call on the gossip port prepares it. It needs no wait either,
 // because the other replicas copy the spans from each other.
-var nativeExit = Exit{Source: "engine/ringapi/node.go, engine/replica/replica.go",
-	Evidence: Evidence{ExitCode: true, Source: "engine/replica/replica.go, engine/internal/program/assembly/run.go"}}
+var nativeExit = Exit{Source: "internal/cluster/ringapi/node.go, engine/internal/replication/replica/replica.go",
+	Evidence: Evidence{ExitCode: true, Source: "engine/internal/replication/replica/replica.go, engine/internal/app/assembly/run.go"}}
 
 // tempod reports its waits, its unused rings and its traffic itself. Its rings are in the table RingTable of its
 // package config.
@@ -15,7 +15,7 @@ var tempod = Product{
 	Native: true, ServesTraces: true, DefaultLabel: "tempod",
 	Targets: map[string][]string{"all": {Everything}, "scalable-single-binary": {Everything}},
 	Components: []Component{
-		{Name: "query-frontend", Serves: Queries, Gossips: true, Source: "engine/frontend"},
+		{Name: "query-frontend", Serves: Queries, Gossips: true, Source: "engine/internal/read/frontend"},
 	},
 	Rings: []Ring{
 		{
@@ -27,12 +27,12 @@ var tempod = Product{
 				Strategies:    []ring.Strategy{ring.Quorum}, // versions that describe themselves use ring.ZoneMajority
 				StaysInactive: []Condition{{}},              // it uploads while it is LEAVING
 			},
-			Source: "engine/distributor/placement.go, engine/querier/plan.go",
+			Source: "engine/internal/write/distributor/placement.go, engine/internal/read/querier/plan.go",
 		},
 		{
 			Name: "distributor", Key: "collectors/distributor", Kind: Stateless, Serves: Writes,
 			Config: []string{"distributor.ring"}, Pages: []string{"/distributor/ring"},
-			Source: "engine/distributor/limits.go",
+			Source: "engine/internal/write/distributor/limits.go",
 		},
 		{
 			Name: "querier", Key: "collectors/querier", Kind: Stateless, Serves: Queries,
@@ -44,7 +44,7 @@ var tempod = Product{
 			Config: []string{"live_store.ring"}, Pages: []string{"/live-store/ring"},
 			Storage: storage("storage.trace.wal.path", "live_store.flush_all_on_shutdown"),
 			Exit:    &nativeExit,
-			Source:  "engine/querier/plan.go",
+			Source:  "engine/internal/read/querier/plan.go",
 		},
 		{
 			Name: "livestore-partitions", Key: "collectors/livestore-partitions", Kind: Quorum, Component: "live-store",
@@ -52,27 +52,27 @@ var tempod = Product{
 			Partitions: &Partitions{
 				Owners: "live-store", WritePath: "partitions", ReadsHalf: true, SkipsInactive: true, BlockBuilders: true,
 			},
-			Source: "engine/partition/sets.go, engine/querier/plan.go",
+			Source: "internal/cluster/partition/sets.go, engine/internal/read/querier/plan.go",
 		},
 		{
 			Name: "backend-worker", Key: "collectors/backend-worker", Kind: Sharded,
 			Background: "compaction and retention stop",
 			Config:     []string{"backend_worker.ring"}, Pages: []string{"/backend-worker/ring"},
-			Source: "engine/backendworker",
+			Source: "engine/internal/upkeep/backendworker",
 		},
 		{
 			Name: "block-builder", Key: "collectors/block-builder", Kind: Sharded, Config: []string{"block_builder.ring"},
-			Source: "engine/blockbuilder",
+			Source: "engine/internal/write/blockbuilder",
 		},
 		{
 			Name: "metrics-generator", Key: "collectors/metrics-generator", Kind: Sharded,
 			Background: "no metrics are generated", Config: []string{"metrics_generator.ring"},
-			Source: "engine/generator/forwarder",
+			Source: "engine/internal/generator/forwarder",
 		},
 		{
 			Name: "metrics-generator-partitions", Key: "collectors/metrics-generator-partitions", Kind: Sharded,
 			Component: "metrics-generator", Partitions: &Partitions{Owners: "metrics-generator"},
-			Source: "engine/generator",
+			Source: "engine/internal/generator",
 		},
 	},
 }

@@ -3,7 +3,7 @@ package product
 import (
 	"time"
 
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // unknown has the rules for a cluster whose product is neither reported nor given. They allow only what every product

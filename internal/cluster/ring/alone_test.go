@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // A ring with one instance stores one copy. With a second one, it has its configured replication factor at once.

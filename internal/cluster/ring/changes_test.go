@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // TestDecodingWithAKnownRing checks that a known ring does not change the result of decoding, and that a

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/ring"
-	"github.com/ringctl/ringctl/engine/ring/ringtest"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ring/ringtest"
 )
 
 // lawDesc returns random rings with few ids, timestamps and tokens, so that they

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // TestRangesAgreeWithGet compares the owners of each range with those that Get finds for keys of the range.

@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/ring"
-	"github.com/ringctl/ringctl/engine/ring/ringtest"
-	"github.com/ringctl/ringctl/internal/testsize"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ring/ringtest"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 // reference is a simple reference for lookups: one sorted list and a linear search.

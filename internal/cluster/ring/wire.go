@@ -37,7 +37,7 @@ var (
 // varints and any field order, and never reads beyond its buffer. After an
 // error, Next returns false and Err the error.
 //
-// This package and engine/partition decode their messages by hand, because
+// This package and internal/cluster/partition decode their messages by hand, because
 // decoding is a large part of the work of a node in a large cluster.
 type Reader struct {
 	buf   []byte

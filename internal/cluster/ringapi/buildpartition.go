@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/partition"
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/partition"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // PartitionOptions configures [BuildPartitionRing].

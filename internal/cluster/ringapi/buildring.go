@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/ring"
-	"github.com/ringctl/ringctl/internal/humanize"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
+	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 // The values of [Instance.Health] and [Owner.Health].

@@ -1,5 +1,5 @@
 // Package ringapi defines the ring API: its paths under /api/ring/v1, requests, responses and error codes.
-// The server (engine/ringadmin) and the clients share it.
+// The server (engine/internal/admin/ringadmin) and the clients share it.
 //
 // Start with the responses [Ring] and [PartitionRing], and the requests [ForgetRequest] and
 // [PartitionRequest]. Each request has a Validate method. Each refusal is an [Error], whose [Code]

@@ -14,8 +14,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kfake"
 
-	"github.com/ringctl/ringctl/engine/bucket/s3"
-	"github.com/ringctl/ringctl/engine/security"
+	"github.com/ringctl/ringctl/internal/support/security"
 )
 
 // TestAuthentication logs in over TLS with each mechanism: at the real Kafka of RINGCTL_TEST_KAFKA_SASL, else at a fake one.
@@ -39,7 +38,7 @@ func TestAuthentication(t *testing.T) {
 			if err := prepare(t, cfg); err != nil {
 				t.Fatal(err)
 			}
-			cfg.SASLPassword = s3.Secret("wrong")
+			cfg.SASLPassword = "wrong"
 			if err := os.WriteFile(cfg.SASLTokenFile, []byte(token(time.Now().Add(-time.Hour))), 0o600); err != nil {
 				t.Fatal(err)
 			}

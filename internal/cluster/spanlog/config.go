@@ -12,8 +12,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"github.com/ringctl/ringctl/engine/secret"
-	"github.com/ringctl/ringctl/engine/security"
+	"github.com/ringctl/ringctl/internal/support/secret"
+	"github.com/ringctl/ringctl/internal/support/security"
 )
 
 // Secret is a string that prints as stars.

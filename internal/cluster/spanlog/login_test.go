@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/internal/support/awsauth"
+	"github.com/ringctl/ringctl/internal/support/awsauth"
 )
 
 // TestFirstMessageOfLogins checks what each source of credentials would send to a broker. No broker is contacted.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/ringctl/ringctl/internal/await"
+	"github.com/ringctl/ringctl/internal/testing/await"
 )
 
 func TestLostTopicIsCreatedAgain(t *testing.T) {

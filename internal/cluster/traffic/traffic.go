@@ -10,7 +10,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/ringctl/ringctl/engine/metric"
+	"github.com/ringctl/ringctl/internal/support/metric"
 )
 
 // Purpose says why bytes were sent.

@@ -2,7 +2,7 @@ package load
 
 import (
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/product"
+	"github.com/ringctl/ringctl/internal/cluster/product"
 )
 
 // bound is a limit with the settings of one tenant, or a limit of whole instances.

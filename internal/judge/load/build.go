@@ -7,8 +7,8 @@ import (
 	"strconv"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/partition"
-	"github.com/ringctl/ringctl/internal/product"
+	"github.com/ringctl/ringctl/internal/cluster/partition"
+	"github.com/ringctl/ringctl/internal/cluster/product"
 )
 
 // builder makes a report of two readings of each process, by URL. Those before may be missing.

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/shell"
+	"github.com/ringctl/ringctl/internal/support/shell"
 )
 
 // notable is the factor from which a cause counts.

@@ -14,9 +14,9 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/load"
-	"github.com/ringctl/ringctl/internal/load/loadtest"
-	"github.com/ringctl/ringctl/internal/testsize"
+	"github.com/ringctl/ringctl/internal/judge/load"
+	"github.com/ringctl/ringctl/internal/judge/load/loadtest"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 func measure(t *testing.T, c *loadtest.Cluster) *load.Report {

@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/partition"
+	"github.com/ringctl/ringctl/internal/cluster/partition"
 )
 
 // Prediction is the load of a ring after a change, if tenants go on sending the same.

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/load"
-	"github.com/ringctl/ringctl/internal/load/loadtest"
+	"github.com/ringctl/ringctl/internal/judge/load"
+	"github.com/ringctl/ringctl/internal/judge/load/loadtest"
 )
 
 // A productCase has the metrics of one distributor and of each of three ingesters, for the tenant a. A line is a

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/product"
+	"github.com/ringctl/ringctl/internal/cluster/product"
 )
 
 // column is the sum of some series, in total and by the index of the tenant. Hundreds of instances may each have

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/product"
+	"github.com/ringctl/ringctl/internal/cluster/product"
 )
 
 const page = `# HELP n Spans.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/product"
+	"github.com/ringctl/ringctl/internal/cluster/product"
 )
 
 // Report is the load of a cluster between two readings. It is immutable. The methods that look something up accept nil.

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/shell"
+	"github.com/ringctl/ringctl/internal/support/shell"
 )
 
 // residual returns the problem of the busiest instance if the ring does not explain its load.

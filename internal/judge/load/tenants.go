@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/product"
+	"github.com/ringctl/ringctl/internal/cluster/product"
 )
 
 // addDistributors adds the load of the distributors, and the rate limits that they apply.

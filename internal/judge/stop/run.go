@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/naming"
+	"github.com/ringctl/ringctl/internal/support/naming"
 )
 
 // ErrConflict ends a pass whose observation is outdated.

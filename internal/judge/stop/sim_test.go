@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/testsize"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 // flaw is a mistake that the simulation must find when it is put into the procedure or its caller.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ringctl/ringctl/internal/script"
+	"github.com/ringctl/ringctl/internal/testing/script"
 )
 
 // TestTranscripts plays single histories in the world of the simulation. The commands are:

@@ -11,7 +11,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/stop"
+	"github.com/ringctl/ringctl/internal/judge/stop"
 )
 
 const (

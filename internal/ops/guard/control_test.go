@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/client/kube"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
+	"github.com/ringctl/ringctl/internal/ops/kube"
 )
 
 var everything = Config{Enforce: true, Deletions: Enforcing, Rollouts: Enforcing, ScaleDowns: Enforcing,

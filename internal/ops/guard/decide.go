@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/client/kube"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/stop"
+	"github.com/ringctl/ringctl/internal/judge/stop"
+	"github.com/ringctl/ringctl/internal/ops/kube"
 )
 
 // A pod with this annotation and value is evicted without a check.

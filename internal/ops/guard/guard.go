@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client"
-	"github.com/ringctl/ringctl/client/kube"
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/ops/kube"
 )
 
 // Namespace has what an observation reads. *kube.Cluster implements it.

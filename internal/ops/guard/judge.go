@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client"
-	"github.com/ringctl/ringctl/client/kube"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/clock"
+	"github.com/ringctl/ringctl/internal/ops/kube"
+	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
 // Two replicas may see each other's leases and both withdraw. They try up to holdTries times, after a random part of

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/stop"
+	"github.com/ringctl/ringctl/internal/judge/stop"
 )
 
 // pass runs the procedure once for a pod, and returns its last step with the judgement, if it has come to one. A

@@ -9,11 +9,11 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/ringctl/ringctl/internal/stop"
+	"github.com/ringctl/ringctl/internal/judge/stop"
 
-	"github.com/ringctl/ringctl/client/kube"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/clock"
+	"github.com/ringctl/ringctl/internal/ops/kube"
+	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
 const (

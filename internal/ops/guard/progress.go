@@ -8,9 +8,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/ringctl/ringctl/client/kube"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/stop"
+	"github.com/ringctl/ringctl/internal/judge/stop"
+	"github.com/ringctl/ringctl/internal/ops/kube"
 )
 
 const (

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/stop"
+	"github.com/ringctl/ringctl/internal/judge/stop"
 )
 
 func TestPlanWhoseLastPodIsBackEndsNow(t *testing.T) {

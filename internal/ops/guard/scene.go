@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/client/kube"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/stop"
+	"github.com/ringctl/ringctl/internal/judge/stop"
+	"github.com/ringctl/ringctl/internal/ops/kube"
 )
 
 // scene is one observation of the namespace. Its methods translate it into the input of package stop.

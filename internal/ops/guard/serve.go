@@ -12,8 +12,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/ringctl/ringctl/engine/security"
-	"github.com/ringctl/ringctl/internal/httpserve"
+	"github.com/ringctl/ringctl/internal/support/httpserve"
+	"github.com/ringctl/ringctl/internal/support/security"
 )
 
 // shutdownTimeout lets running decisions finish.

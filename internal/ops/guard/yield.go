@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client"
-	"github.com/ringctl/ringctl/client/kube"
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/ops/kube"
 )
 
 // Kubernetes evicts a pod only if all webhooks and its disruption budget agree. If one of them prefers a pod of another

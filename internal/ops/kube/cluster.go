@@ -16,8 +16,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/naming"
-	"github.com/ringctl/ringctl/internal/kubeapi"
+	"github.com/ringctl/ringctl/internal/support/kubeapi"
+	"github.com/ringctl/ringctl/internal/support/naming"
 )
 
 // listInterval bounds the age of a list of pods.

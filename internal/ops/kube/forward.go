@@ -15,8 +15,8 @@ import (
 	"github.com/coder/websocket"
 	"github.com/moby/spdystream"
 
-	"github.com/ringctl/ringctl/engine/naming"
-	"github.com/ringctl/ringctl/internal/kubeapi"
+	"github.com/ringctl/ringctl/internal/support/kubeapi"
+	"github.com/ringctl/ringctl/internal/support/naming"
 )
 
 const (

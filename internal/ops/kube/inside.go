@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/kubeapi"
+	"github.com/ringctl/ringctl/internal/support/kubeapi"
 )
 
 // ServiceAccount is the directory in which Kubernetes mounts the credentials of a pod.

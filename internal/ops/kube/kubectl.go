@@ -20,7 +20,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/ringctl/ringctl/internal/kubeapi"
+	"github.com/ringctl/ringctl/internal/support/kubeapi"
 )
 
 // Kubectl runs kubectl. Close ends all its processes.

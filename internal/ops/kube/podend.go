@@ -6,8 +6,8 @@ import (
 	"fmt"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/naming"
-	"github.com/ringctl/ringctl/internal/kubeapi"
+	"github.com/ringctl/ringctl/internal/support/kubeapi"
+	"github.com/ringctl/ringctl/internal/support/naming"
 )
 
 // mainStatus returns the status of the container with the product's process; the zero value if it has none.

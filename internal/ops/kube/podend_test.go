@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/kubeapi"
+	"github.com/ringctl/ringctl/internal/support/kubeapi"
 )
 
 // clusterAt returns a namespace whose API server is a handler.

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/naming"
+	"github.com/ringctl/ringctl/internal/support/naming"
 )
 
 // pod is the part of a Kubernetes pod that is needed.

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/humanize"
+	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 // Misspelt returns the commands or flags of which a word may be a typo or the beginning, nearest first. It is stricter

@@ -6,7 +6,7 @@ import (
 	"strconv"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/humanize"
+	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 // Spot is the place of some keys in a picture. The zero value is no place.

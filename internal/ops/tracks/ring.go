@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // mostEmptyTracks bounds the tracks of a ring with far fewer instances than its replication factor.

@@ -21,7 +21,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/ringctl/ringctl/engine/tenant"
+	"github.com/ringctl/ringctl/internal/spans/tenant"
 )
 
 // Access is an operation that a token permits.

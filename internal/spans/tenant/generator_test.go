@@ -7,7 +7,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/ringctl/ringctl/engine/tenant"
+	"github.com/ringctl/ringctl/internal/spans/tenant"
 )
 
 // TestGeneratorOverridesLeaveDefaultsAlone covers slices, maps and switches, which a decoder could change in place.

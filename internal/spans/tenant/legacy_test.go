@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/tenant"
+	"github.com/ringctl/ringctl/internal/spans/tenant"
 )
 
 // Files with Tempo 2's flat names are read, and limits without a meaning here are named.

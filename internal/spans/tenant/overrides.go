@@ -11,7 +11,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/ringctl/ringctl/internal/yamltree"
+	"github.com/ringctl/ringctl/internal/support/yamltree"
 )
 
 // Wildcard is the entry that applies to every tenant before the tenant's own.

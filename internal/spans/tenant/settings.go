@@ -11,7 +11,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/ringctl/ringctl/internal/yamltree"
+	"github.com/ringctl/ringctl/internal/support/yamltree"
 )
 
 // Settings are the limits that a tenant changes itself, as a JSON document in the structure of [Limits].

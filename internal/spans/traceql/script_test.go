@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ringctl/ringctl/internal/script"
+	"github.com/ringctl/ringctl/internal/testing/script"
 )
 
 // TestScripts parses the queries in testdata, where \n stands for a new line. The output is the canonical text in the accept

@@ -6,7 +6,7 @@ import (
 	"runtime"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/durable"
+	"github.com/ringctl/ringctl/internal/support/durable"
 )
 
 func TestLinksAreRefused(t *testing.T) {

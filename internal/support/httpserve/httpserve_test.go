@@ -11,7 +11,7 @@ import (
 
 	"google.golang.org/grpc/test/bufconn"
 
-	"github.com/ringctl/ringctl/internal/httpserve"
+	"github.com/ringctl/ringctl/internal/support/httpserve"
 )
 
 // A shutdown waits for requests in progress, up to the grace period, and for nothing else.

@@ -18,8 +18,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/naming"
-	"github.com/ringctl/ringctl/internal/clock"
+	"github.com/ringctl/ringctl/internal/support/clock"
+	"github.com/ringctl/ringctl/internal/support/naming"
 )
 
 // ServiceAccount is the directory in which Kubernetes mounts the credentials of a pod.

@@ -6,7 +6,7 @@ package metric
 import (
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/ringctl/ringctl/engine/naming"
+	"github.com/ringctl/ringctl/internal/support/naming"
 )
 
 func variable(names []string) prometheus.ConstrainedLabels {

@@ -10,7 +10,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/ringctl/ringctl/internal/testsize"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 func TestAnyTextIsALabel(t *testing.T) {
@@ -34,8 +34,8 @@ func TestAnyTextIsALabel(t *testing.T) {
 func TestNobodyElseMakesLabels(t *testing.T) {
 	testsize.NotShort(t)
 	direct := regexp.MustCompile(`(prometheus|promauto|f)\.(New(Counter|Gauge|Histogram|Summary)Vec|(Must)?NewConstMetric)\(`)
-	err := filepath.WalkDir("..", func(path string, d fs.DirEntry, err error) error {
-		if err != nil || filepath.Ext(path) != ".go" || strings.HasSuffix(path, "_test.go") || filepath.Dir(path) == "../metric" {
+	check := func(path string, d fs.DirEntry, err error) error {
+		if err != nil || filepath.Ext(path) != ".go" || strings.HasSuffix(path, "_test.go") {
 			return err
 		}
 		text, err := os.ReadFile(path)
@@ -43,8 +43,10 @@ func TestNobodyElseMakesLabels(t *testing.T) {
 			t.Errorf("%s calls %s: use package metric", path, found)
 		}
 		return err
-	})
-	if err != nil {
-		t.Fatal(err)
+	}
+	for _, root := range []string{"../../../engine", "../../cluster", "../../spans"} {
+		if err := filepath.WalkDir(root, check); err != nil {
+			t.Fatal(err)
+		}
 	}
 }

@@ -20,7 +20,7 @@ func TestFilesAgreeOnTheNumber(t *testing.T) {
 	for file, pattern := range map[string]string{"CHANGELOG.md": `\n## (\S*)`, "docs/recipes/install.md": `VERSION=(\d.*)`,
 		"deploy/helm/ringctl/Chart.yaml": chart, "deploy/helm/tempod/Chart.yaml": chart,
 		"deploy/nomad/tempod.nomad.hcl": `/tempod:([^"]*)`} {
-		text, err := os.ReadFile("../../" + file)
+		text, err := os.ReadFile("../../../" + file)
 		found := regexp.MustCompile(pattern).FindStringSubmatch(string(text))
 		if found == nil || found[1] != Number || found[len(found)-1] != Number {
 			t.Errorf("%s: got %q (error: %v), want %s", file, found, err, Number)

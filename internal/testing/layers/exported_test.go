@@ -13,7 +13,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ringctl/ringctl/internal/testsize"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 // notForOutside marks a name that is exported only for other packages of this module.
@@ -74,7 +74,7 @@ func (a *exportedAPI) isMarked(t *testing.T, o types.Object) bool {
 	t.Helper()
 	at := a.positions.Position(o.Pos())
 	dir := strings.TrimPrefix(o.Pkg().Path(), module)
-	source, err := os.ReadFile(filepath.Join("../..", dir, filepath.Base(at.Filename)))
+	source, err := os.ReadFile(filepath.Join("../../..", dir, filepath.Base(at.Filename)))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,24 +11,24 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ringctl/ringctl/internal/testsize"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 const module = "github.com/ringctl/ringctl/"
 
 // The imports of two packages, whose lists are too long for the table. The command backup calls running nodes.
 const (
-	cliImports = "engine/bucket engine/internal/components/migration engine/internal/storage/sharedbucket" +
-		" engine/internal/program/assembly engine/internal/program/config" +
-		" engine/internal/program/tempoconfig engine/internal/support/memory engine/security" +
-		" engine/folderlock engine/internal/support/machine internal/clock engine/internal/components/backup" +
-		" engine/internal/storage/identity engine/peer/peerpb engine/catalog internal/humanize internal/shell"
+	cliImports = "engine/internal/bucket engine/internal/upkeep/migration engine/internal/storage/sharedbucket" +
+		" engine/internal/app/assembly engine/internal/app/config" +
+		" engine/internal/app/tempoconfig engine/internal/app/memory internal/support/security" +
+		" internal/support/folderlock engine/internal/app/machine internal/support/clock engine/internal/upkeep/backup" +
+		" engine/internal/storage/identity engine/internal/node/peer/peerpb engine/internal/storage/catalog internal/support/humanize internal/support/shell"
 	// Backups compare and rewrite spans, and follow the retention, the deletions and the ID of their source.
-	backupImports = "engine/compactor engine/internal/storage/elsewhere" +
-		" engine/internal/storage/retention engine/internal/storage/identity engine/internal/storage/tracemarks" +
-		" engine/tenant engine/trace internal/humanize "
-	s3Imports = "engine/security engine/internal/support/awsauth engine/secret engine/bucket" +
-		" engine/internal/storage/bucketio engine/internal/storage/lifecycle"
+	backupImports = "engine/internal/upkeep/compactor engine/internal/upkeep/elsewhere" +
+		" engine/internal/upkeep/retention engine/internal/storage/identity engine/internal/storage/tracemarks" +
+		" internal/spans/tenant internal/spans/trace internal/support/humanize "
+	s3Imports = "internal/support/security internal/support/awsauth internal/support/secret engine/internal/bucket" +
+		" engine/internal/bucket/bucketio engine/internal/bucket/lifecycle"
 )
 
 // reuse keeps the scratch memory of one query.
@@ -39,339 +39,339 @@ const reuse = " engine/internal/support/freelist"
 // components. Add a new import here with its reason.
 var layers = map[string]string{
 	// domain
-	"engine/trace":                     "",
-	"engine/tenant":                    "internal/yamltree",
-	"engine/secret":                    "",
-	"engine/naming":                    "",
-	"engine/metric":                    "engine/naming",
-	"engine/security":                  "",                 // TLS for all listeners and clients
-	"engine/auth":                      "engine/tenant",    // tokens of clients
-	"engine/connlimit":                 "",                 // connections per remote address
-	"engine/kubernetes":                "internal/kubeapi", // why a pod is asked to stop
-	"engine/panics":                    "",                 // one request that panics fails alone
-	"engine/ring":                      "internal/humanize engine/naming",
-	"engine/partition":                 "engine/ring engine/naming",
-	"engine/traceql":                   "internal/humanize engine/trace",
-	"engine/columnar":                  "engine/trace" + groupParts,
-	"engine/gap":                       "", // what a result lacks
-	"engine/query/internal/planner":    evaluation + reuse,
-	"engine/internal/support/lru":      "",
-	"engine/internal/domain/recall":    "engine/columnar", // typed results that segments keep
-	"engine/internal/support/outcomes": "engine/ringapi",  // recent failures, for ringctl
-	"engine/internal/support/checksum": "",
-	"engine/internal/support/slowlock": "",
-	"engine/internal/support/freelist": "",
-	"engine/internal/support/pause":    "internal/clock",
-	"engine/query/budget":              "", // memory of queries
-	"engine/query/eval":                "engine/trace engine/traceql engine/columnar engine/query/budget",
-	"engine/query/dedup":               evaluation + " engine/query/internal/planner engine/internal/domain/namesakes" + groupParts,
-	"engine/query/search":              "engine/trace engine/traceql engine/columnar engine/query/budget engine/query/eval engine/query/dedup engine/internal/domain/readplan" + reuse,
-	"engine/query/metrics":             evaluation + " engine/query/dedup engine/query/internal/planner" + groupParts + reuse,
-	"engine/query/tags":                evaluation + " engine/query/dedup engine/query/internal/planner",
-	"engine/query":                     "engine/trace engine/traceql engine/query/dedup engine/query/search engine/query/metrics engine/query/tags",
-	"engine/query/executor":            "engine/trace engine/panics engine/columnar engine/internal/domain/readplan" + queries, // runs a request on several goroutines
-	"engine/query/querytest":           "engine/columnar engine/trace engine/traceql" + queries,                                // reference implementation
-	"engine/ring/ringtest":             "engine/ring internal/script",                                                          // scripts and generated rings
-	"engine/ringapi":                   "internal/humanize engine/ring engine/partition",
+	"internal/spans/trace":                   "",
+	"internal/spans/tenant":                  "internal/support/yamltree",
+	"internal/support/secret":                "",
+	"internal/support/naming":                "",
+	"internal/support/metric":                "internal/support/naming",
+	"internal/support/security":              "",                         // TLS for all listeners and clients
+	"internal/spans/auth":                    "internal/spans/tenant",    // tokens of clients
+	"engine/internal/support/connlimit":      "",                         // connections per remote address
+	"engine/internal/app/kubernetes":         "internal/support/kubeapi", // why a pod is asked to stop
+	"internal/support/panics":                "",                         // one request that panics fails alone
+	"internal/cluster/ring":                  "internal/support/humanize internal/support/naming",
+	"internal/cluster/partition":             "internal/cluster/ring internal/support/naming",
+	"internal/spans/traceql":                 "internal/support/humanize internal/spans/trace",
+	"engine/internal/columnar":               "internal/spans/trace" + groupParts,
+	"engine/internal/support/gap":            "", // what a result lacks
+	"engine/internal/query/internal/planner": evaluation + reuse,
+	"engine/internal/support/lru":            "",
+	"engine/internal/columnar/recall":        "engine/internal/columnar", // typed results that segments keep
+	"engine/internal/support/outcomes":       "internal/cluster/ringapi", // recent failures, for ringctl
+	"engine/internal/support/checksum":       "",
+	"internal/support/slowlock":              "",
+	"engine/internal/support/freelist":       "",
+	"engine/internal/support/pause":          "internal/support/clock",
+	"engine/internal/support/budget":         "", // memory of queries
+	"engine/internal/query/eval":             "internal/spans/trace internal/spans/traceql engine/internal/columnar engine/internal/support/budget",
+	"engine/internal/query/dedup":            evaluation + " engine/internal/query/internal/planner engine/internal/columnar/namesakes" + groupParts,
+	"engine/internal/query/search":           "internal/spans/trace internal/spans/traceql engine/internal/columnar engine/internal/support/budget engine/internal/query/eval engine/internal/query/dedup engine/internal/columnar/readplan" + reuse,
+	"engine/internal/query/metrics":          evaluation + " engine/internal/query/dedup engine/internal/query/internal/planner" + groupParts + reuse,
+	"engine/internal/query/tags":             evaluation + " engine/internal/query/dedup engine/internal/query/internal/planner",
+	"engine/internal/query":                  "internal/spans/trace internal/spans/traceql engine/internal/query/dedup engine/internal/query/search engine/internal/query/metrics engine/internal/query/tags",
+	"engine/internal/query/executor":         "internal/spans/trace internal/support/panics engine/internal/columnar engine/internal/columnar/readplan" + queries, // runs a request on several goroutines
+	"engine/internal/query/querytest":        "engine/internal/columnar internal/spans/trace internal/spans/traceql" + queries,                                    // reference implementation
+	"internal/cluster/ring/ringtest":         "internal/cluster/ring internal/testing/script",                                                                     // scripts and generated rings
+	"internal/cluster/ringapi":               "internal/support/humanize internal/cluster/ring internal/cluster/partition",
 
 	// the records of disks with spans outside the bucket, and their rules, which ringctl shares
-	"engine/internal/components/register": domain + storage + " engine/replica engine/gap engine/durable internal/shell",
-	holders:                               "engine/ring engine/ringapi internal/humanize",
+	"engine/internal/replication/register": domain + storage + " engine/internal/replication/replica engine/internal/support/gap internal/support/durable internal/support/shell",
+	holders:                                "internal/cluster/ring internal/cluster/ringapi internal/support/humanize",
 
 	// transport
-	"engine/gossip":                     "internal/clock engine/security engine/naming engine/metric engine/gossip/wire" + meter,
-	"engine/gossip/wire":                "engine/naming",                               // messages as bytes, so that observers need no memberlist
-	"engine/kv":                         "internal/clock engine/ring engine/partition", // typed views of the two codecs
-	"engine/kv/memkv":                   "engine/kv",
-	"engine/kv/gossipkv":                "engine/kv engine/gossip engine/ring engine/partition",
-	"engine/kv/consulkv":                "internal/clock engine/kv",
-	"engine/kv/etcdkv":                  "internal/clock engine/kv",
-	"engine/internal/storage/identity":  "engine/bucket",
-	"engine/internal/transport/multikv": "internal/clock engine/kv engine/ring engine/partition", // a ring in two stores
-	"engine/kv/kvtest":                  "engine/kv engine/ring engine/partition",
-	"engine/membership": "engine/naming engine/metric engine/ring engine/partition engine/kv" +
-		" internal/clock engine/ringapi engine/durable", // errors and audit records of the admin API
-	"engine/peer":                       peerImports,
-	"engine/internal/support/awsauth":   "",
+	"internal/cluster/gossip":          "internal/support/clock internal/support/security internal/support/naming internal/support/metric internal/cluster/gossip/wire" + meter,
+	"internal/cluster/gossip/wire":     "internal/support/naming",                                                 // messages as bytes, so that observers need no memberlist
+	"internal/cluster/kv":              "internal/support/clock internal/cluster/ring internal/cluster/partition", // typed views of the two codecs
+	"internal/cluster/kv/memkv":        "internal/cluster/kv",
+	"internal/cluster/kv/gossipkv":     "internal/cluster/kv internal/cluster/gossip internal/cluster/ring internal/cluster/partition",
+	"internal/cluster/kv/consulkv":     "internal/support/clock internal/cluster/kv",
+	"internal/cluster/kv/etcdkv":       "internal/support/clock internal/cluster/kv",
+	"engine/internal/storage/identity": "engine/internal/bucket",
+	"engine/internal/node/multikv":     "internal/support/clock internal/cluster/kv internal/cluster/ring internal/cluster/partition", // a ring in two stores
+	"internal/cluster/kv/kvtest":       "internal/cluster/kv internal/cluster/ring internal/cluster/partition",
+	"engine/internal/node/membership": "internal/support/naming internal/support/metric internal/cluster/ring internal/cluster/partition internal/cluster/kv" +
+		" internal/support/clock internal/cluster/ringapi internal/support/durable", // errors and audit records of the admin API
+	"engine/internal/node/peer":         peerImports,
+	"internal/support/awsauth":          "",
 	"engine/internal/support/azureauth": "",
-	"engine/spanlog":                    "engine/security engine/tenant engine/trace engine/metric engine/ringapi engine/secret",
-	"engine/peer/peerpb":                "",
+	"internal/cluster/spanlog":          "internal/support/security internal/spans/tenant internal/spans/trace internal/support/metric internal/cluster/ringapi internal/support/secret",
+	"engine/internal/node/peer/peerpb":  "",
 
-	"engine/internal/transport/compression": "",
-	"engine/internal/transport/traffic":     "engine/metric",
+	"engine/internal/node/compression": "",
+	"internal/cluster/traffic":         "internal/support/metric",
 	// storage
-	"engine/durable":             "", // files that survive a power cut
-	"engine/folderlock":          "", // one process per folder
-	"engine/wal":                 "engine/durable engine/folderlock" + diskSpace,
-	"engine/wal/waltest":         "engine/wal", // a disk that breaks on purpose
-	"engine/bucket":              "internal/clock",
-	"engine/bucket/local":        "engine/bucket engine/durable",
-	"engine/bucket/s3":           s3Imports,
-	"engine/bucket/rest":         "internal/clock engine/bucket engine/internal/storage/bucketio",
-	"engine/bucket/gcs":          "engine/bucket engine/bucket/rest engine/internal/storage/lifecycle",
-	"engine/bucket/azure":        "engine/internal/support/azureauth engine/bucket engine/bucket/rest engine/secret engine/internal/storage/bucketio",
-	"engine/bucket/buckettest":   "engine/bucket",
-	"engine/block":               blockImports,
-	"engine/block/parquet":       "", // Parquet pages and footers, no spans
-	"engine/recent":              recentImports,
-	"engine/traceindex":          "engine/bucket engine/trace", // which blocks may contain a trace
-	"engine/catalog":             "internal/clock engine/traceindex engine/panics engine/metric engine/tenant engine/bucket engine/block engine/bucket/local engine/columnar engine/trace engine/tempoblock engine/internal/storage/rangecache engine/internal/domain/readplan",
-	"engine/catalog/catalogtest": "engine/tenant engine/bucket engine/bucket/local engine/block engine/catalog engine/recent engine/trace" + queries, // buckets that fail on purpose
-	"engine/compactor":           "engine/columnar engine/trace engine/internal/storage/blockparts engine/tenant engine/bucket engine/bucket/local engine/block engine/catalog engine/tempoblock engine/query/dedup",
+	"internal/support/durable":                    "", // files that survive a power cut
+	"internal/support/folderlock":                 "", // one process per folder
+	"engine/internal/storage/wal":                 "internal/support/durable internal/support/folderlock" + diskSpace,
+	"engine/internal/storage/wal/waltest":         "engine/internal/storage/wal", // a disk that breaks on purpose
+	"engine/internal/bucket":                      "internal/support/clock",
+	"engine/internal/bucket/local":                "engine/internal/bucket internal/support/durable",
+	"engine/internal/bucket/s3":                   s3Imports,
+	"engine/internal/bucket/rest":                 "internal/support/clock engine/internal/bucket engine/internal/bucket/bucketio",
+	"engine/internal/bucket/gcs":                  "engine/internal/bucket engine/internal/bucket/rest engine/internal/bucket/lifecycle",
+	"engine/internal/bucket/azure":                "engine/internal/support/azureauth engine/internal/bucket engine/internal/bucket/rest internal/support/secret engine/internal/bucket/bucketio",
+	"engine/internal/bucket/buckettest":           "engine/internal/bucket",
+	"engine/internal/storage/block":               blockImports,
+	"engine/internal/columnar/parquet":            "", // Parquet pages and footers, no spans
+	"engine/internal/storage/recent":              recentImports,
+	"engine/internal/storage/traceindex":          "engine/internal/bucket internal/spans/trace", // which blocks may contain a trace
+	"engine/internal/storage/catalog":             "internal/support/clock engine/internal/storage/traceindex internal/support/panics internal/support/metric internal/spans/tenant engine/internal/bucket engine/internal/storage/block engine/internal/bucket/local engine/internal/columnar internal/spans/trace engine/internal/storage/tempoblock engine/internal/bucket/rangecache engine/internal/columnar/readplan",
+	"engine/internal/storage/catalog/catalogtest": "internal/spans/tenant engine/internal/bucket engine/internal/bucket/local engine/internal/storage/block engine/internal/storage/catalog engine/internal/storage/recent internal/spans/trace" + queries, // buckets that fail on purpose
+	"engine/internal/upkeep/compactor":            "engine/internal/columnar internal/spans/trace engine/internal/storage/blockparts internal/spans/tenant engine/internal/bucket engine/internal/bucket/local engine/internal/storage/block engine/internal/storage/catalog engine/internal/storage/tempoblock engine/internal/query/dedup",
 
 	// It decides whether the spans of a block are in other blocks, and writes those that are not.
-	"engine/internal/storage/elsewhere": "engine/block engine/bucket engine/columnar engine/compactor engine/trace " +
-		"engine/internal/storage/blockparts engine/query/dedup engine/tempoblock",
-	"engine/internal/storage/blockparts": "engine/columnar engine/trace " +
-		"engine/block engine/bucket/local engine/recent", // writes a large block span by span
-	"engine/internal/storage/tracemarks":   "internal/clock engine/block engine/bucket engine/tenant engine/trace", // deletions and pins
-	"engine/internal/storage/sharedbucket": "engine/bucket engine/block",
-	"engine/internal/components/migration": "engine/bucket engine/block engine/catalog engine/compactor engine/internal/storage/sharedbucket",
-	"engine/tempoblock/tempotest":          "engine/trace engine/bucket engine/block",
+	"engine/internal/upkeep/elsewhere": "engine/internal/storage/block engine/internal/bucket engine/internal/columnar engine/internal/upkeep/compactor internal/spans/trace " +
+		"engine/internal/storage/blockparts engine/internal/query/dedup engine/internal/storage/tempoblock",
+	"engine/internal/storage/blockparts": "engine/internal/columnar internal/spans/trace " +
+		"engine/internal/storage/block engine/internal/bucket/local engine/internal/storage/recent", // writes a large block span by span
+	"engine/internal/storage/tracemarks":   "internal/support/clock engine/internal/storage/block engine/internal/bucket internal/spans/tenant internal/spans/trace", // deletions and pins
+	"engine/internal/storage/sharedbucket": "engine/internal/bucket engine/internal/storage/block",
+	"engine/internal/upkeep/migration":     "engine/internal/bucket engine/internal/storage/block engine/internal/storage/catalog engine/internal/upkeep/compactor engine/internal/storage/sharedbucket",
+	"internal/testing/tempotest":           "internal/spans/trace engine/internal/bucket engine/internal/storage/block",
 
-	"engine/internal/storage/diskspace": "engine/bucket internal/clock", // the free space of a disk
-	"engine/internal/storage/retention": "engine/bucket",                // the retention that was set
+	"engine/internal/bucket/diskspace": "engine/internal/bucket internal/support/clock", // the free space of a disk
+	"engine/internal/upkeep/retention": "engine/internal/bucket",                        // the retention that was set
 
-	"engine/internal/storage/lifecycle": "", // rules by which a store removes objects
-	"engine/internal/components/backup": backupImports +
-		"engine/bucket engine/bucket/local engine/block engine/catalog engine/columnar" +
+	"engine/internal/bucket/lifecycle": "", // rules by which a store removes objects
+	"engine/internal/upkeep/backup": backupImports +
+		"engine/internal/bucket engine/internal/bucket/local engine/internal/storage/block engine/internal/storage/catalog engine/internal/columnar" +
 		" engine/internal/support/checksum engine/internal/storage/sharedbucket",
 
-	"engine/tempoblock": tempoImports, // blocks of Grafana Tempo
+	"engine/internal/storage/tempoblock": tempoImports, // blocks of Grafana Tempo
 
-	summaries: evaluation + " engine/query/dedup",
+	summaries: evaluation + " engine/internal/query/dedup",
 
-	"engine/internal/domain/namesakes": "engine/columnar engine/trace", // many spans with one ID
+	"engine/internal/columnar/namesakes": "engine/internal/columnar internal/spans/trace", // many spans with one ID
 
-	"engine/internal/domain/groupset":       "engine/trace engine/block/parquet",           // distinct resources
-	"engine/internal/support/querycost":     "",                                            // requests of one query
-	"engine/internal/domain/rendezvous":     "",                                            // owners without a ring
-	"engine/internal/domain/readplan":       "engine/columnar engine/trace engine/traceql", // what a query is going to read
-	"engine/internal/storage/bucketio":      "internal/clock engine/bucket engine/metric engine/panics engine/internal/support/querycost",
-	"engine/internal/storage/readahead":     "engine/columnar engine/trace engine/internal/domain/readplan engine/internal/storage/rangecache", // carries out read plans
-	"engine/internal/storage/rangecache":    "engine/bucket engine/folderlock engine/metric engine/panics",
-	"engine/internal/transport/remotecache": "internal/clock engine/metric engine/secret engine/security engine/gossip engine/internal/domain/rendezvous",
+	"engine/internal/columnar/groupset": "internal/spans/trace engine/internal/columnar/parquet",                // distinct resources
+	"engine/internal/support/querycost": "",                                                                     // requests of one query
+	"engine/internal/node/rendezvous":   "",                                                                     // owners without a ring
+	"engine/internal/columnar/readplan": "engine/internal/columnar internal/spans/trace internal/spans/traceql", // what a query is going to read
+	"engine/internal/bucket/bucketio":   "internal/support/clock engine/internal/bucket internal/support/metric internal/support/panics engine/internal/support/querycost",
+	"engine/internal/storage/readahead": "engine/internal/columnar internal/spans/trace engine/internal/columnar/readplan engine/internal/bucket/rangecache", // carries out read plans
+	"engine/internal/bucket/rangecache": "engine/internal/bucket internal/support/folderlock internal/support/metric internal/support/panics",
+	"engine/internal/node/remotecache":  "internal/support/clock internal/support/metric internal/support/secret internal/support/security internal/cluster/gossip engine/internal/node/rendezvous",
 	// components
-	"engine/receiver":                                   receiverImports,
-	"engine/receiver/translator":                        "engine/trace",                                           // spans of Jaeger and Zipkin to OTLP
-	"engine/internal/support/oncelog":                   "",                                                       // a mistake is logged once
-	"engine/internal/support/wrongport":                 "",                                                       // refuses senders in their own protocol
-	"engine/internal/components/witness":                "engine/ringapi",                                         // checks whether requests could be served
-	"engine/internal/components/usage":                  "engine/metric engine/naming engine/tenant engine/trace", // cost attribution
-	"engine/internal/components/forwarders":             "engine/metric engine/naming engine/panics",              // copies of spans for other receivers
-	"engine/distributor":                                distributorImports,
-	"engine/replica":                                    domain + transport + storage + " internal/clock",
-	"engine/ingester":                                   domain + " engine/replica",
-	"engine/blockbuilder":                               "engine/metric" + domain + transport + storage,
-	"engine/livestore":                                  domain + " internal/clock engine/replica engine/recent engine/block engine/spanlog",
-	"engine/querier":                                    domain + transport + storage + " internal/clock",
-	"engine/frontend":                                   frontendImports,
-	"engine/frontend/tempopb":                           "", // Tempo's messages
-	"engine/backendworker":                              workerImports + " internal/clock",
-	"engine/ringadmin":                                  ringadminImports,
-	"engine/internal/domain/tracediff":                  "engine/trace engine/traceql", // compares two traces
-	"engine/internal/components/tracepart":              "engine/recent" + domain,      // filters and prunes one trace
-	"engine/internal/components/traceadmin":             "engine/internal/storage/tracemarks engine/internal/components/traceadmin/redactionpb internal/traceapi engine/peer/peerpb" + domain,
-	"engine/internal/components/traceadmin/redactionpb": "", // Tempo's messages
-	"engine/internal/storage/cleanupload":               "engine/trace engine/columnar engine/bucket/local" + storage,
-	"engine/overridesapi":                               "engine/tenant engine/bucket",
+	"engine/internal/write/receiver":               receiverImports,
+	"internal/spans/translator":                    "internal/spans/trace",                                                                       // spans of Jaeger and Zipkin to OTLP
+	"engine/internal/support/oncelog":              "",                                                                                           // a mistake is logged once
+	"engine/internal/support/wrongport":            "",                                                                                           // refuses senders in their own protocol
+	"engine/internal/app/witness":                  "internal/cluster/ringapi",                                                                   // checks whether requests could be served
+	"engine/internal/write/usage":                  "internal/support/metric internal/support/naming internal/spans/tenant internal/spans/trace", // cost attribution
+	"engine/internal/write/forwarders":             "internal/support/metric internal/support/naming internal/support/panics",                    // copies of spans for other receivers
+	"engine/internal/write/distributor":            distributorImports,
+	"engine/internal/replication/replica":          domain + transport + storage + " internal/support/clock",
+	"engine/internal/replication/ingester":         domain + " engine/internal/replication/replica",
+	"engine/internal/write/blockbuilder":           "internal/support/metric" + domain + transport + storage,
+	"engine/internal/replication/livestore":        domain + " internal/support/clock engine/internal/replication/replica engine/internal/storage/recent engine/internal/storage/block internal/cluster/spanlog",
+	"engine/internal/read/querier":                 domain + transport + storage + " internal/support/clock",
+	"engine/internal/read/frontend":                frontendImports,
+	"engine/internal/read/frontend/tempopb":        "", // Tempo's messages
+	"engine/internal/upkeep/backendworker":         workerImports + " internal/support/clock",
+	"engine/internal/admin/ringadmin":              ringadminImports,
+	"engine/internal/read/tracediff":               "internal/spans/trace internal/spans/traceql", // compares two traces
+	"engine/internal/read/tracepart":               "engine/internal/storage/recent" + domain,     // filters and prunes one trace
+	"engine/internal/admin/traceadmin":             "engine/internal/storage/tracemarks engine/internal/admin/traceadmin/redactionpb internal/spans/traceapi engine/internal/node/peer/peerpb" + domain,
+	"engine/internal/admin/traceadmin/redactionpb": "", // Tempo's messages
+	"engine/internal/upkeep/cleanupload":           "internal/spans/trace engine/internal/columnar engine/internal/bucket/local" + storage,
+	"engine/internal/admin/overridesapi":           "internal/spans/tenant engine/internal/bucket",
 
-	"engine/internal/program/localapi": "engine/panics internal/traceclient", // calls the API of the own process
-	"engine/mcpserver": "engine/traceql engine/metric engine/internal/program/localapi internal/traceclient" +
-		" internal/explore docs",
+	"engine/internal/admin/localapi": "internal/support/panics internal/tracing/traceclient", // calls the API of the own process
+	"engine/internal/admin/mcpserver": "internal/spans/traceql internal/support/metric engine/internal/admin/localapi internal/tracing/traceclient" +
+		" internal/tracing/explore docs",
 
-	"engine/generator":             domain + " engine/metric engine/spanlog engine/durable engine/generator/processor engine/generator/registry engine/generator/remotewrite",
-	"engine/generator/processor":   "engine/trace engine/tenant engine/generator/registry",                                                         // spans to metrics
-	"engine/generator/registry":    "engine/trace",                                                                                                 // series and their limits
-	"engine/generator/remotewrite": "engine/internal/support/awsauth engine/internal/support/azureauth engine/metric engine/tenant engine/durable", // series to Prometheus
-	"engine/generator/forwarder":   "engine/metric" + domain,                                                                                       // spans from distributors to generators
+	"engine/internal/generator":             domain + " internal/support/metric internal/cluster/spanlog internal/support/durable engine/internal/generator/processor engine/internal/generator/registry engine/internal/generator/remotewrite",
+	"engine/internal/generator/processor":   "internal/spans/trace internal/spans/tenant engine/internal/generator/registry",                                                     // spans to metrics
+	"engine/internal/generator/registry":    "internal/spans/trace",                                                                                                              // series and their limits
+	"engine/internal/generator/remotewrite": "internal/support/awsauth engine/internal/support/azureauth internal/support/metric internal/spans/tenant internal/support/durable", // series to Prometheus
+	"engine/internal/generator/forwarder":   "internal/support/metric" + domain,                                                                                                  // spans from distributors to generators
 
 	// assembly
-	"engine":                              "engine/internal/program/cli engine/internal/program/assembly engine/internal/program/config engine/internal/transport/remotecache engine/internal/components/forwarders engine/internal/components/usage",
-	"engine/internal/program/cli":         cliImports,
-	"engine/internal/program/assembly":    "*",
-	"engine/internal/program/config":      "*", // the settings of every package
-	"engine/internal/program/tempoconfig": "engine/tenant internal/yamltree",
-	"engine/internal/support/memory":      "engine/metric internal/clock",
+	"engine":                          "engine/internal/app/cli engine/internal/app/assembly engine/internal/app/config engine/internal/node/remotecache engine/internal/write/forwarders engine/internal/write/usage",
+	"engine/internal/app/cli":         cliImports,
+	"engine/internal/app/assembly":    "*",
+	"engine/internal/app/config":      "*", // the settings of every package
+	"engine/internal/app/tempoconfig": "internal/spans/tenant internal/support/yamltree",
+	"engine/internal/app/memory":      "internal/support/metric internal/support/clock",
 
-	"engine/internal/support/machine": "engine/folderlock engine/tenant", // checks at the start
+	"engine/internal/app/machine": "internal/support/folderlock internal/spans/tenant", // checks at the start
 
-	"engine/enginetest":                  "*",
-	"engine/internal/program/robustness": "",
-	"engine/ring/vectorcheck":            "*",
-	"cmd/tempod":                         "engine",
-	"bench/gen":                          "",
-	"bench/scale":                        "engine/trace engine/bucket engine/bucket/local engine/block engine/catalog engine/compactor engine/recent engine/backendworker", // a large bucket
-	"bench/internal/shapes":              "engine/trace",
-	"bench/e2e":                          "bench/gen bench/internal/shapes engine/block/parquet", // sizes of the columns of a block
-	"bench/shift":                        "engine/block engine/block/parquet",                    // copies of a block
-	"docs":                               "",                                                     // documents that tempod serves
-	"deploy/packages":                    "",
-	"deploy/helm":                        "", // tests only
-	"internal/await":                     "", // waits for processes in tests
-	"internal/httpserve":                 "", // shutdown of HTTP servers
-	"internal/grpcserve":                 "", // and of gRPC servers
-	"internal/backoff":                   "", // delays between retries
-	"internal/testbin":                   "", // the programs, for tests
-	"internal/testsize":                  "", // quick and long tests
-	"internal/clock":                     "", // sleeps that end with a context
-	"internal/resolve":                   "client/model internal/humanize",
-	"internal/humanize":                  "",                           // text of messages
-	"internal/lease":                     "engine/ringapi",             // leases on instances, for tempod and the client
-	"internal/traceapi":                  "",                           // deletions and pins over HTTP, for tempod and ringctl
-	"internal/product":                   "engine/ring engine/ringapi", // what differs between the products
-	"internal/shell":                     "",                           // command lines to paste
-	"internal/yamltree":                  "",                           // configuration files as trees
-	"internal/script":                    "",                           // runs text scripts as tests
-	"internal/reference":                 "internal/script",            // generates docs/reference in tests
-	"internal/layers":                    "",
-	"internal/release":                   "",
-	"internal/released":                  "internal/reference",
+	"engine/internal/e2e/enginetest":    "*",
+	"engine/internal/e2e/robustness":    "",
+	"engine/internal/e2e/vectorcheck":   "*",
+	"cmd/tempod":                        "engine",
+	"bench/gen":                         "",
+	"engine/internal/bench/scale":       "internal/spans/trace engine/internal/bucket engine/internal/bucket/local engine/internal/storage/block engine/internal/storage/catalog engine/internal/upkeep/compactor engine/internal/storage/recent engine/internal/upkeep/backendworker", // a large bucket
+	"internal/testing/shapes":           "internal/spans/trace",
+	"bench/e2e":                         "bench/gen internal/testing/shapes engine/internal/columnar/parquet", // sizes of the columns of a block
+	"engine/internal/bench/shift":       "engine/internal/storage/block engine/internal/columnar/parquet",     // copies of a block
+	"docs":                              "",                                                                   // documents that tempod serves
+	"deploy/packages":                   "",
+	"deploy/helm":                       "", // tests only
+	"internal/testing/await":            "", // waits for processes in tests
+	"internal/support/httpserve":        "", // shutdown of HTTP servers
+	"engine/internal/support/grpcserve": "", // and of gRPC servers
+	"internal/support/backoff":          "", // delays between retries
+	"internal/testing/testbin":          "", // the programs, for tests
+	"internal/testing/testsize":         "", // quick and long tests
+	"internal/support/clock":            "", // sleeps that end with a context
+	"internal/ops/resolve":              "client/model internal/support/humanize",
+	"internal/support/humanize":         "",                                               // text of messages
+	"internal/cluster/lease":            "internal/cluster/ringapi",                       // leases on instances, for tempod and the client
+	"internal/spans/traceapi":           "",                                               // deletions and pins over HTTP, for tempod and ringctl
+	"internal/cluster/product":          "internal/cluster/ring internal/cluster/ringapi", // what differs between the products
+	"internal/support/shell":            "",                                               // command lines to paste
+	"internal/support/yamltree":         "",                                               // configuration files as trees
+	"internal/testing/script":           "",                                               // runs text scripts as tests
+	"internal/testing/reference":        "internal/testing/script",                        // generates docs/reference in tests
+	"internal/testing/layers":           "",
+	"internal/support/release":          "",
+	"internal/released":                 "internal/testing/reference",
 	// the parts of the client; each imports only those above it
-	"client/internal/transport": clientBase + " engine/kv engine/kv/consulkv engine/kv/etcdkv",
-	"client/internal/source":    clientBase + " engine/kv engine/ring engine/partition",
-	"client/internal/leases":    clientBase + " client/internal/source internal/lease",
+	"client/internal/transport": clientBase + " internal/cluster/kv internal/cluster/kv/consulkv internal/cluster/kv/etcdkv",
+	"client/internal/source":    clientBase + " internal/cluster/kv internal/cluster/ring internal/cluster/partition",
+	"client/internal/leases":    clientBase + " client/internal/source internal/cluster/lease",
 	"client/internal/probe": clientBase + " client/internal/source client/internal/leases client/internal/ringhistory" +
-		" engine/kv engine/kv/etcdkv",
-	"client/internal/topic":   clientBase + " client/internal/probe engine/spanlog",
-	"client/internal/cluster": clientBase + " client/internal/source client/internal/probe engine/ring engine/partition",
-	"client/internal/watch": clientBase + " client/internal/source client/internal/cluster engine/ring engine/partition" +
-		" engine/kv/gossipkv", // for short heartbeats
+		" internal/cluster/kv internal/cluster/kv/etcdkv",
+	"client/internal/topic":   clientBase + " client/internal/probe internal/cluster/spanlog",
+	"client/internal/cluster": clientBase + " client/internal/source client/internal/probe internal/cluster/ring internal/cluster/partition",
+	"client/internal/watch": clientBase + " client/internal/source client/internal/cluster internal/cluster/ring internal/cluster/partition" +
+		" internal/cluster/kv/gossipkv", // for short heartbeats
 	"client/internal/jobs": clientBase + " client/internal/source client/internal/leases client/internal/cluster" +
-		" engine/ring internal/stop",
+		" internal/cluster/ring internal/judge/stop",
 	// the load of instances and tenants, which commands, the doctor and the dashboard show
-	"internal/load": "client/model engine/ring engine/partition internal/clock internal/product internal/shell",
+	"internal/judge/load": "client/model internal/cluster/ring internal/cluster/partition internal/support/clock internal/cluster/product internal/support/shell",
 
-	"internal/load/loadtest": "client/model engine/gossip engine/ring engine/ringapi internal/load",
+	"internal/judge/load/loadtest": "client/model internal/cluster/gossip internal/cluster/ring internal/cluster/ringapi internal/judge/load",
 
-	"internal/tracks": "client/model engine/ring internal/humanize", // the picture of a ring, for screens and pages
+	"internal/ops/tracks": "client/model internal/cluster/ring internal/support/humanize", // the picture of a ring, for screens and pages
 
 	// client and dashboard
-	"client/model":                "internal/product internal/humanize engine/naming engine/trace engine/ring engine/partition engine/gossip internal/shell engine/ringapi", // judges what a node knows
-	"client":                      "internal/product internal/clock internal/lease client/model engine/ring engine/partition engine/ringapi engine/gossip" + clientParts,
-	"client/internal/ringhistory": "engine/ring",                             // the instances that have left a ring in etcd
-	"client/internal/replay":      "",                                        // tests against recordings of real clusters
-	"client/internal/consultest":  "",                                        // a store for tests
-	"internal/topology":           "",                                        // instances, operations and peers
-	"internal/tracetree":          "engine/trace internal/topology",          // a trace as a tree of printable text
-	"internal/tracefile":          "engine/trace engine/receiver/translator", // files of other programs to OTLP
-	"internal/tracetree/treetest": "engine/trace",
-	"internal/traceclient": "internal/product client client/model engine/trace engine/ringapi" +
-		" internal/clock internal/traceapi internal/tracetree internal/explore", // the HTTP APIs for traces
+	"client/model":                        "internal/cluster/product internal/support/humanize internal/support/naming internal/spans/trace internal/cluster/ring internal/cluster/partition internal/cluster/gossip internal/support/shell internal/cluster/ringapi", // judges what a node knows
+	"client":                              "internal/cluster/product internal/support/clock internal/cluster/lease client/model internal/cluster/ring internal/cluster/partition internal/cluster/ringapi internal/cluster/gossip" + clientParts,
+	"client/internal/ringhistory":         "internal/cluster/ring",                          // the instances that have left a ring in etcd
+	"client/internal/replay":              "",                                               // tests against recordings of real clusters
+	"internal/testing/consultest":         "",                                               // a store for tests
+	"internal/tracing/topology":           "",                                               // instances, operations and peers
+	"internal/tracing/tracetree":          "internal/spans/trace internal/tracing/topology", // a trace as a tree of printable text
+	"internal/tracing/tracefile":          "internal/spans/trace internal/spans/translator", // files of other programs to OTLP
+	"internal/tracing/tracetree/treetest": "internal/spans/trace",
+	"internal/tracing/traceclient": "internal/cluster/product client client/model internal/spans/trace internal/cluster/ringapi" +
+		" internal/support/clock internal/spans/traceapi internal/tracing/tracetree internal/tracing/explore", // the HTTP APIs for traces
 
-	"internal/explore": "engine/trace engine/traceql internal/humanize internal/tracetree internal/explore/origin" +
-		" internal/topology",
-	"internal/explore/origin":      "internal/humanize internal/topology internal/tracetree", // where time and errors arise
-	"internal/explore/exploretest": "engine/trace internal/await internal/testbin internal/traceclient",
+	"internal/tracing/explore": "internal/spans/trace internal/spans/traceql internal/support/humanize internal/tracing/tracetree internal/tracing/explore/origin" +
+		" internal/tracing/topology",
+	"internal/tracing/explore/origin":      "internal/support/humanize internal/tracing/topology internal/tracing/tracetree", // where time and errors arise
+	"internal/tracing/explore/exploretest": "internal/spans/trace internal/testing/await internal/testing/testbin internal/tracing/traceclient",
 
-	"engine/internal/program/explorepage": "engine/trace engine/traceql client/model internal/explore" +
-		" engine/internal/program/localapi" +
-		" internal/humanize internal/traceclient internal/tracetree", // the page at /, a client of the HTTP API
+	"engine/internal/admin/explorepage": "internal/spans/trace internal/spans/traceql client/model internal/tracing/explore" +
+		" engine/internal/admin/localapi" +
+		" internal/support/humanize internal/tracing/traceclient internal/tracing/tracetree", // the page at /, a client of the HTTP API
 
-	"client/kube":              "client/model engine/naming internal/kubeapi", // the pods of a cluster
-	"client/clienttest":        "client engine/ring engine/partition engine/ringapi engine/gossip engine/kv engine/kv/gossipkv engine/membership engine/ringadmin internal/lease",
-	"client/clienttest/trials": "client client/model engine/gossip engine/kv/gossipkv engine/ring", // can-stop on real processes
-	"client/doctor":            doctorImports,
-	"client/history":           "client/model client engine/ring engine/partition engine/gossip",
-	"tui/viewmodel":            "client/model client client/doctor internal/load internal/tracks tui/widget" + domain,
-	"tui/screen": "internal/explore internal/traceclient internal/tracetree internal/humanize client/model client" +
-		" internal/shell internal/load internal/tracks client/doctor tui/viewmodel tui/widget" + domain, // how it is shown
-	"tui/widget":   domain,
-	"tui/terminal": "internal/clock", // a real terminal, for tests
-	"tui/pictures": "tui/terminal",
-	"cmd/ringctl":  "*",
-	"cmd/ringctl/document": "internal/traceapi internal/traceclient internal/tracetree internal/humanize" +
-		" internal/explore internal/load client/model client cmd/ringctl/render engine/ringapi", // answers as tables and data
+	"internal/ops/kube":          "client/model internal/support/naming internal/support/kubeapi", // the pods of a cluster
+	"client/clienttest":          "client internal/cluster/ring internal/cluster/partition internal/cluster/ringapi internal/cluster/gossip internal/cluster/kv internal/cluster/kv/gossipkv engine/internal/node/membership engine/internal/admin/ringadmin internal/cluster/lease",
+	"engine/internal/e2e/trials": "client client/model internal/cluster/gossip internal/cluster/kv/gossipkv internal/cluster/ring", // can-stop on real processes
+	"client/doctor":              doctorImports,
+	"internal/ops/history":       "client/model client internal/cluster/ring internal/cluster/partition internal/cluster/gossip",
+	"tui/viewmodel":              "client/model client client/doctor internal/judge/load internal/ops/tracks tui/widget" + domain,
+	"tui/screen": "internal/tracing/explore internal/tracing/traceclient internal/tracing/tracetree internal/support/humanize client/model client" +
+		" internal/support/shell internal/judge/load internal/ops/tracks client/doctor tui/viewmodel tui/widget" + domain, // how it is shown
+	"tui/widget":                domain,
+	"internal/testing/terminal": "internal/support/clock", // a real terminal, for tests
+	"tui/pictures":              "internal/testing/terminal",
+	"cmd/ringctl":               "*",
+	"cmd/ringctl/document": "internal/spans/traceapi internal/tracing/traceclient internal/tracing/tracetree internal/support/humanize" +
+		" internal/tracing/explore internal/judge/load client/model client cmd/ringctl/render internal/cluster/ringapi", // answers as tables and data
 	"cmd/ringctl/monitor": "client/model client cmd/ringctl/document cmd/ringctl/render",
-	"cmd/ringctl/command": "internal/product internal/traceapi internal/traceclient internal/tracefile internal/humanize client/model client client/kube internal/shell client/doctor client/history cmd/ringctl/render cmd/ringctl/settings cmd/ringctl/document cmd/ringctl/monitor engine/ring engine/partition engine/ringapi engine/gossip engine/trace" +
-		" internal/clock internal/explore internal/tracetree internal/guard internal/resolve internal/rollout internal/load",
-	"tui": "internal/product internal/humanize internal/resolve internal/traceclient internal/tracetree" +
-		" internal/clock internal/explore internal/load" +
-		" client/model client client/doctor client/history tui/viewmodel tui/screen tui/widget" + domain,
-	"cmd/ringctl/settings": "engine/durable client engine/security internal/humanize engine/folderlock" +
-		" internal/clock", // the cluster secret
+	"cmd/ringctl/command": "internal/cluster/product internal/spans/traceapi internal/tracing/traceclient internal/tracing/tracefile internal/support/humanize client/model client internal/ops/kube internal/support/shell client/doctor internal/ops/history cmd/ringctl/render cmd/ringctl/settings cmd/ringctl/document cmd/ringctl/monitor internal/cluster/ring internal/cluster/partition internal/cluster/ringapi internal/cluster/gossip internal/spans/trace" +
+		" internal/support/clock internal/tracing/explore internal/tracing/tracetree internal/ops/guard internal/ops/resolve internal/ops/rollout internal/judge/load",
+	"tui": "internal/cluster/product internal/support/humanize internal/ops/resolve internal/tracing/traceclient internal/tracing/tracetree" +
+		" internal/support/clock internal/tracing/explore internal/judge/load" +
+		" client/model client client/doctor internal/ops/history tui/viewmodel tui/screen tui/widget" + domain,
+	"cmd/ringctl/settings": "internal/support/durable client internal/support/security internal/support/humanize internal/support/folderlock" +
+		" internal/support/clock", // the cluster secret
 
-	"internal/guard":     "client client/model client/kube engine/naming engine/security internal/clock internal/stop",
-	"internal/rollout":   "client client/model internal/clock internal/shell internal/stop",
-	"internal/stop":      "client/model engine/naming internal/product", // the procedure of all stops
-	"internal/kubeapi":   "engine/naming internal/clock",
-	"cmd/ringctl/render": "client engine/ring engine/partition engine/ringapi internal/yamltree",
-	"cmd/ringctl/demo":   "client/model engine/folderlock client tui engine/trace engine/ring engine/partition engine/ringapi engine/gossip",
+	"internal/ops/guard":       "client client/model internal/ops/kube internal/support/naming internal/support/security internal/support/clock internal/judge/stop",
+	"internal/ops/rollout":     "client client/model internal/support/clock internal/support/shell internal/judge/stop",
+	"internal/judge/stop":      "client/model internal/support/naming internal/cluster/product", // the procedure of all stops
+	"internal/support/kubeapi": "internal/support/naming internal/support/clock",
+	"cmd/ringctl/render":       "client internal/cluster/ring internal/cluster/partition internal/cluster/ringapi internal/support/yamltree",
+	"cmd/ringctl/demo":         "client/model internal/support/folderlock client tui internal/spans/trace internal/cluster/ring internal/cluster/partition internal/cluster/ringapi internal/cluster/gossip",
 }
 
 const (
 	// anywhere lists small packages that know nothing of spans or rings, which every package may import.
-	anywhere = " internal/release engine/gap engine/internal/domain/recall" +
-		" engine/internal/support/checksum engine/internal/support/lru internal/backoff engine/internal/support/pause" +
-		" internal/httpserve internal/grpcserve" +
-		" engine/internal/support/oncelog engine/internal/support/wrongport engine/internal/support/slowlock"
+	anywhere = " internal/support/release engine/internal/support/gap engine/internal/columnar/recall" +
+		" engine/internal/support/checksum engine/internal/support/lru internal/support/backoff engine/internal/support/pause" +
+		" internal/support/httpserve engine/internal/support/grpcserve" +
+		" engine/internal/support/oncelog engine/internal/support/wrongport internal/support/slowlock"
 
 	// diskSpace is for the packages that stop writing before a disk is full.
-	diskSpace = " engine/internal/storage/diskspace"
+	diskSpace = " engine/internal/bucket/diskspace"
 
 	// The pages have an audit file, and show the judgement of ringctl.
-	ringadminImports = domain + transport + " engine/durable client client/model internal/humanize internal/tracks"
+	ringadminImports = domain + transport + " internal/support/durable client client/model internal/support/humanize internal/ops/tracks"
 
-	receiverImports = "engine/auth engine/connlimit engine/internal/support/awsauth engine/metric engine/panics" +
-		" engine/receiver/translator engine/spanlog engine/ringapi engine/internal/support/outcomes" + domain
-	peerImports = "internal/clock engine/panics engine/trace engine/columnar engine/traceql engine/peer/peerpb" +
-		" engine/internal/support/querycost engine/internal/transport/compression" + meter + queries
-	meter = " engine/internal/transport/traffic"
+	receiverImports = "internal/spans/auth engine/internal/support/connlimit internal/support/awsauth internal/support/metric internal/support/panics" +
+		" internal/spans/translator internal/cluster/spanlog internal/cluster/ringapi engine/internal/support/outcomes" + domain
+	peerImports = "internal/support/clock internal/support/panics internal/spans/trace engine/internal/columnar internal/spans/traceql engine/internal/node/peer/peerpb" +
+		" engine/internal/support/querycost engine/internal/node/compression" + meter + queries
+	meter = " internal/cluster/traffic"
 
-	distributorImports = "engine/metric engine/membership engine/peer engine/spanlog engine/internal/support/outcomes" + domain
+	distributorImports = "internal/support/metric engine/internal/node/membership engine/internal/node/peer internal/cluster/spanlog engine/internal/support/outcomes" + domain
 
-	frontendImports = "engine/internal/domain/tracediff engine/internal/components/tracepart engine/catalog engine/block" +
-		" engine/frontend/tempopb engine/internal/support/querycost engine/internal/domain/rendezvous" +
+	frontendImports = "engine/internal/read/tracediff engine/internal/read/tracepart engine/internal/storage/catalog engine/internal/storage/block" +
+		" engine/internal/read/frontend/tempopb engine/internal/support/querycost engine/internal/node/rendezvous" +
 		" engine/internal/support/outcomes" + domain + transport
 
-	blockImports = "engine/internal/domain/groupset engine/panics engine/trace engine/internal/domain/namesakes" +
-		" engine/tenant engine/columnar engine/bucket engine/block/parquet engine/durable engine/query/budget" +
-		" engine/internal/domain/readplan engine/internal/storage/rangecache engine/internal/storage/readahead"
+	blockImports = "engine/internal/columnar/groupset internal/support/panics internal/spans/trace engine/internal/columnar/namesakes" +
+		" internal/spans/tenant engine/internal/columnar engine/internal/bucket engine/internal/columnar/parquet internal/support/durable engine/internal/support/budget" +
+		" engine/internal/columnar/readplan engine/internal/bucket/rangecache engine/internal/storage/readahead"
 
-	recentImports = "engine/internal/domain/groupset engine/metric engine/trace engine/tenant engine/columnar" +
-		" engine/wal engine/block engine/block/parquet engine/bucket engine/bucket/local engine/durable internal/clock" +
-		" engine/internal/domain/recall" + diskSpace // keeps the keys of spans with their row group
-	workerImports = domain + transport + storage + diskSpace + " engine/internal/storage/rangecache" +
-		" engine/internal/domain/readplan engine/internal/storage/tracemarks engine/panics internal/clock" +
-		" engine/internal/storage/elsewhere"
+	recentImports = "engine/internal/columnar/groupset internal/support/metric internal/spans/trace internal/spans/tenant engine/internal/columnar" +
+		" engine/internal/storage/wal engine/internal/storage/block engine/internal/columnar/parquet engine/internal/bucket engine/internal/bucket/local internal/support/durable internal/support/clock" +
+		" engine/internal/columnar/recall" + diskSpace // keeps the keys of spans with their row group
+	workerImports = domain + transport + storage + diskSpace + " engine/internal/bucket/rangecache" +
+		" engine/internal/columnar/readplan engine/internal/storage/tracemarks internal/support/panics internal/support/clock" +
+		" engine/internal/upkeep/elsewhere"
 
 	// The budget has the room for large dictionaries.
-	tempoImports = "engine/internal/storage/blockparts engine/durable engine/trace engine/bucket engine/bucket/local" +
-		" engine/block engine/columnar engine/recent engine/block/parquet engine/query/budget" +
-		" engine/internal/domain/readplan engine/internal/storage/rangecache engine/internal/storage/readahead"
+	tempoImports = "engine/internal/storage/blockparts internal/support/durable internal/spans/trace engine/internal/bucket engine/internal/bucket/local" +
+		" engine/internal/storage/block engine/internal/columnar engine/internal/storage/recent engine/internal/columnar/parquet engine/internal/support/budget" +
+		" engine/internal/columnar/readplan engine/internal/bucket/rangecache engine/internal/storage/readahead"
 
-	evaluation = "engine/trace engine/traceql engine/columnar engine/query/budget engine/query/eval" +
-		" engine/internal/domain/readplan"
+	evaluation = "internal/spans/trace internal/spans/traceql engine/internal/columnar engine/internal/support/budget engine/internal/query/eval" +
+		" engine/internal/columnar/readplan"
 
-	groupParts = " engine/internal/domain/groupset"
-	queries    = " engine/query engine/query/budget engine/query/dedup engine/query/eval engine/query/executor engine/query/metrics engine/query/search engine/query/tags"
-	domain     = " engine/trace engine/tenant engine/ring engine/partition engine/traceql engine/columnar" + queries + " engine/ringapi"
-	transport  = " engine/metric engine/kv engine/gossip engine/membership engine/peer engine/peer/peerpb engine/spanlog"
-	storage    = " engine/wal engine/bucket engine/block engine/recent engine/catalog engine/compactor engine/traceindex"
+	groupParts = " engine/internal/columnar/groupset"
+	queries    = " engine/internal/query engine/internal/support/budget engine/internal/query/dedup engine/internal/query/eval engine/internal/query/executor engine/internal/query/metrics engine/internal/query/search engine/internal/query/tags"
+	domain     = " internal/spans/trace internal/spans/tenant internal/cluster/ring internal/cluster/partition internal/spans/traceql engine/internal/columnar" + queries + " internal/cluster/ringapi"
+	transport  = " internal/support/metric internal/cluster/kv internal/cluster/gossip engine/internal/node/membership engine/internal/node/peer engine/internal/node/peer/peerpb internal/cluster/spanlog"
+	storage    = " engine/internal/storage/wal engine/internal/bucket engine/internal/storage/block engine/internal/storage/recent engine/internal/storage/catalog engine/internal/upkeep/compactor engine/internal/storage/traceindex"
 )
 
 const (
-	clientBase = " internal/clock internal/product internal/humanize engine/naming engine/gossip engine/ringapi client/model client/internal/transport"
+	clientBase = " internal/support/clock internal/cluster/product internal/support/humanize internal/support/naming internal/cluster/gossip internal/cluster/ringapi client/model client/internal/transport"
 
-	doctorImports = "internal/humanize internal/product internal/shell internal/load client/model client engine/ring engine/partition" +
-		" engine/ringapi engine/gossip"
+	doctorImports = "internal/support/humanize internal/cluster/product internal/support/shell internal/judge/load client/model client internal/cluster/ring internal/cluster/partition" +
+		" internal/cluster/ringapi internal/cluster/gossip"
 	clientParts = " client/internal/transport client/internal/source client/internal/leases client/internal/probe" +
-		" client/internal/topic client/internal/cluster client/internal/watch client/internal/jobs internal/stop" +
-		" internal/load internal/humanize"
+		" client/internal/topic client/internal/cluster client/internal/watch client/internal/jobs internal/judge/stop" +
+		" internal/judge/load internal/support/humanize"
 )
 
 // tempod and ringctl must judge absent disks alike. So these packages may import the rules for them.
 const (
-	holders     = "internal/holders"
-	holderUsers = "client client/model client/doctor engine/internal/components/register" +
-		" engine/internal/components/traceadmin"
+	holders     = "internal/cluster/holders"
+	holderUsers = "client client/model client/doctor engine/internal/replication/register" +
+		" engine/internal/admin/traceadmin"
 )
 
 // Summaries answer queries for the blocks of an hour, and lie in their folders. So these packages may import them too.
 const (
-	summaries    = "engine/internal/domain/summary"
-	summaryUsers = "engine/query engine/query/metrics engine/query/tags engine/query/executor engine/frontend" +
-		" engine/catalog engine/backendworker engine/internal/components/backup"
+	summaries    = "engine/internal/query/summary"
+	summaryUsers = "engine/internal/query engine/internal/query/metrics engine/internal/query/tags engine/internal/query/executor engine/internal/read/frontend" +
+		" engine/internal/storage/catalog engine/internal/upkeep/backendworker engine/internal/upkeep/backup"
 )
 
 type goPackage struct {
@@ -383,7 +383,7 @@ type goPackage struct {
 func listPackages(t *testing.T) []goPackage {
 	t.Helper()
 	cmd := exec.Command("go", "list", "-json=ImportPath,Imports,Deps", module+"...")
-	cmd.Dir = "../.."
+	cmd.Dir = "../../.."
 	var stderr bytes.Buffer
 	cmd.Stderr = &stderr
 	out, err := cmd.Output()
@@ -464,7 +464,7 @@ func TestLayersOfFolders(t *testing.T) {
 // has to link it, because it shows how to embed it. The robustness test runs it in virtual time.
 func TestFewTestsLinkTheEngine(t *testing.T) {
 	testsize.OnlyLong(t)
-	const format = `{{range .Deps}}{{if eq . "` + module + `engine/mcpserver"}}{{$.ImportPath}}{{end}}{{end}}`
+	const format = `{{range .Deps}}{{if eq . "` + module + `engine/internal/admin/mcpserver"}}{{$.ImportPath}}{{end}}{{end}}`
 	out, err := exec.CommandContext(t.Context(), "go", "list", "-test", "-f", format, module+"...").Output()
 	if err != nil {
 		t.Fatal(err)

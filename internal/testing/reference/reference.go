@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ringctl/ringctl/internal/script"
+	"github.com/ringctl/ringctl/internal/testing/script"
 )
 
 // Path returns the path of a file that is named from the top of the module.

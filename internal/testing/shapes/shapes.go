@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // Shape is a kind of load.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"maps"
+	"path"
 	"slices"
 	"strings"
 	"testing"
@@ -14,9 +15,6 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
-
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/bucket"
 )
 
 // Layout describes a block with any spans.
@@ -32,8 +30,8 @@ type Layout struct {
 	Gzip bool
 }
 
-// UploadOTLP uploads a block with the spans of some messages, including copies, and returns its metadata.
-func UploadOTLP(t testing.TB, b bucket.Bucket, l Layout, tenantID, id string, messages [][]byte) *block.Meta {
+// UploadOTLP uploads a block with the spans of some messages, including copies.
+func UploadOTLP(t testing.TB, b Bucket, l Layout, tenantID, id string, messages [][]byte) {
 	t.Helper()
 	e := encoder{l, t}
 	traces := map[string][]any{}
@@ -68,11 +66,8 @@ func UploadOTLP(t testing.TB, b bucket.Bucket, l Layout, tenantID, id string, me
 	meta := fmt.Sprintf(`{"format":"vParquet%d","blockID":%q,"tenantID":%q,"startTime":"2023-11-14T22:13:20Z",
 		"endTime":"2023-11-14T23:14:00Z","totalObjects":%d,"size":%d,"dedicatedColumns":[%s]}`,
 		l.Version, id, tenantID, len(traces), data.Len(), dedicated)
-	e.must(b.Put(t.Context(), block.Path(tenantID, id)+block.DataName, &data, int64(data.Len())))
-	e.must(b.Put(t.Context(), block.Path(tenantID, id)+block.MetaName, strings.NewReader(meta), int64(len(meta))))
-	m, err := block.ReadMeta(t.Context(), b, tenantID, id)
-	e.must(err)
-	return m
+	e.must(b.Put(t.Context(), path.Join(tenantID, id, "data.parquet"), &data, int64(data.Len())))
+	e.must(b.Put(t.Context(), path.Join(tenantID, id, "meta.json"), strings.NewReader(meta), int64(len(meta))))
 }
 
 func byTrace(spans []*tracepb.Span) map[string][]*tracepb.Span {

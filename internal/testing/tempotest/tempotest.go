@@ -4,30 +4,37 @@ package tempotest
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"fmt"
+	"io"
+	"path"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/parquet-go/parquet-go"
-
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/bucket"
 )
 
 // Formats are the formats of the test blocks.
 var Formats = []string{"vParquet4", "vParquet5"}
 
+// Bucket is a store to which blocks can be uploaded.
+type Bucket interface {
+	Put(ctx context.Context, name string, r io.Reader, size int64) error
+}
+
 // Upload uploads a block with Traces, as Tempo does, and returns the size of its
 // data.parquet.
-func Upload(t testing.TB, b bucket.Bucket, format, tenantID, id string) int64 {
+func Upload(t testing.TB, b Bucket, format, tenantID, id string) int64 {
 	t.Helper()
 	data := File(t, format)
 	meta := fmt.Sprintf(`{"format":%q,"blockID":%q,"tenantID":%q,"startTime":"2023-11-14T22:13:20Z","endTime":"2023-11-14T22:14:00Z","totalObjects":40,"size":%d,
 		"compactionLevel":1,"encoding":"none","indexPageSize":0,"totalRecords":3,"bloomShards":1,"footerSize":100,"dedicatedColumns":%s}`, format, id, tenantID, len(data), dedicated[format])
-	for _, o := range [][2]string{{block.DataName, string(data)}, {"bloom-0", "bloom"}, {"index", "{}"}, {block.MetaName, meta}} {
-		if err := b.Put(t.Context(), block.Path(tenantID, id)+o[0], strings.NewReader(o[1]), int64(len(o[1]))); err != nil {
+	objects := [][2]string{{"data.parquet", string(data)}, {"bloom-0", "bloom"}, {"index", "{}"}, {"meta.json", meta}}
+	for _, o := range objects {
+		err := b.Put(t.Context(), path.Join(tenantID, id, o[0]), strings.NewReader(o[1]), int64(len(o[1])))
+		if err != nil {
 			t.Fatal(err)
 		}
 	}

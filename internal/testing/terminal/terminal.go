@@ -17,7 +17,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/clock"
+	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
 // Config configures a terminal.

@@ -4,7 +4,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/traceql"
+	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
 
 // maxQueriedText is the length of the longest value that is put into a query, whose URL has a limit.

@@ -9,10 +9,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/await"
-	"github.com/ringctl/ringctl/internal/explore"
-	"github.com/ringctl/ringctl/internal/explore/exploretest"
-	"github.com/ringctl/ringctl/internal/testsize"
+	"github.com/ringctl/ringctl/internal/testing/await"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
+	"github.com/ringctl/ringctl/internal/tracing/explore"
+	"github.com/ringctl/ringctl/internal/tracing/explore/exploretest"
 )
 
 var (

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/traceql"
-	"github.com/ringctl/ringctl/internal/tracetree"
+	"github.com/ringctl/ringctl/internal/spans/traceql"
+	"github.com/ringctl/ringctl/internal/tracing/tracetree"
 )
 
 // CompareRequest names the two sides of a comparison.

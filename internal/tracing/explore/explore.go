@@ -17,7 +17,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/tracetree"
+	"github.com/ringctl/ringctl/internal/tracing/tracetree"
 )
 
 // API is the query API of one tenant. It must be safe for concurrent use.

@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/explore"
-	"github.com/ringctl/ringctl/internal/explore/exploretest"
-	"github.com/ringctl/ringctl/internal/tracetree/treetest"
+	"github.com/ringctl/ringctl/internal/tracing/explore"
+	"github.com/ringctl/ringctl/internal/tracing/explore/exploretest"
+	"github.com/ringctl/ringctl/internal/tracing/tracetree/treetest"
 )
 
 type brokenAPI struct{}

@@ -11,10 +11,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/trace"
-	"github.com/ringctl/ringctl/internal/explore"
-	"github.com/ringctl/ringctl/internal/explore/exploretest"
-	"github.com/ringctl/ringctl/internal/tracetree/treetest"
+	"github.com/ringctl/ringctl/internal/spans/trace"
+	"github.com/ringctl/ringctl/internal/tracing/explore"
+	"github.com/ringctl/ringctl/internal/tracing/explore/exploretest"
+	"github.com/ringctl/ringctl/internal/tracing/tracetree/treetest"
 )
 
 // instrumented returns a request for each second of ten minutes, with the attributes of an SDK and two queries. In the

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/tracetree"
+	"github.com/ringctl/ringctl/internal/tracing/tracetree"
 )
 
 const (

@@ -8,8 +8,8 @@ import (
 	"net/url"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/trace"
-	"github.com/ringctl/ringctl/internal/tracetree"
+	"github.com/ringctl/ringctl/internal/spans/trace"
+	"github.com/ringctl/ringctl/internal/tracing/tracetree"
 )
 
 // otlpReader is an [API] that can read a trace as protobuf, which costs both sides less than JSON.

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/trace"
-	"github.com/ringctl/ringctl/internal/tracetree"
+	"github.com/ringctl/ringctl/internal/spans/trace"
+	"github.com/ringctl/ringctl/internal/tracing/tracetree"
 )
 
 // Summary describes a trace that a search has found.

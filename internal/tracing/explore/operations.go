@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/humanize"
-	"github.com/ringctl/ringctl/internal/topology"
+	"github.com/ringctl/ringctl/internal/support/humanize"
+	"github.com/ringctl/ringctl/internal/tracing/topology"
 )
 
 const (

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/explore"
-	"github.com/ringctl/ringctl/internal/explore/exploretest"
+	"github.com/ringctl/ringctl/internal/tracing/explore"
+	"github.com/ringctl/ringctl/internal/tracing/explore/exploretest"
 )
 
 // countingAPI counts the queries to tempod.

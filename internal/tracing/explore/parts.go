@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/traceql"
-	"github.com/ringctl/ringctl/internal/humanize"
+	"github.com/ringctl/ringctl/internal/spans/traceql"
+	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 const (

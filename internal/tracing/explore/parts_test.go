@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/explore"
-	"github.com/ringctl/ringctl/internal/explore/exploretest"
+	"github.com/ringctl/ringctl/internal/tracing/explore"
+	"github.com/ringctl/ringctl/internal/tracing/explore/exploretest"
 )
 
 // TestLongRangeIsComparedInParts hides an incident of ten minutes in twelve hours. Its customer is rare at other times,

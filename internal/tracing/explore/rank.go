@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ringctl/ringctl/engine/traceql"
-	"github.com/ringctl/ringctl/internal/tracetree"
+	"github.com/ringctl/ringctl/internal/spans/traceql"
+	"github.com/ringctl/ringctl/internal/tracing/tracetree"
 )
 
 // sort puts the best candidates first. Of two with equal scores, a value says more than a bound or a presence.

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/traceql"
+	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
 
 const (

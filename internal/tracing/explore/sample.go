@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/traceql"
+	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
 
 const (

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/traceql"
-	"github.com/ringctl/ringctl/internal/topology"
-	"github.com/ringctl/ringctl/internal/tracetree"
+	"github.com/ringctl/ringctl/internal/spans/traceql"
+	"github.com/ringctl/ringctl/internal/tracing/topology"
+	"github.com/ringctl/ringctl/internal/tracing/tracetree"
 )
 
 // Scope selects the spans of a service, and the spans of one operation, whose name may be folded.

@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/traceql"
-	"github.com/ringctl/ringctl/internal/tracetree"
+	"github.com/ringctl/ringctl/internal/spans/traceql"
+	"github.com/ringctl/ringctl/internal/tracing/tracetree"
 )
 
 // absentSender returns the query for the senders that a metrics query names, if they have no span in the range.

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/traceql"
+	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
 
 // topValues is how many values of each attribute and side a table has. More would reach Tempo's limits of series.

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/ringctl/ringctl/engine/traceql"
-	"github.com/ringctl/ringctl/internal/tracetree"
+	"github.com/ringctl/ringctl/internal/spans/traceql"
+	"github.com/ringctl/ringctl/internal/tracing/tracetree"
 )
 
 // TagsRequest selects the names of attributes, or the values of one.

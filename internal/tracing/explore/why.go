@@ -6,8 +6,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/explore/origin"
-	"github.com/ringctl/ringctl/internal/topology"
+	"github.com/ringctl/ringctl/internal/tracing/explore/origin"
+	"github.com/ringctl/ringctl/internal/tracing/topology"
 )
 
 // WhyRequest limits the search for the origin of a change. Its fields are those of [origin.Request].

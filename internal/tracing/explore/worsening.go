@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/explore/origin"
+	"github.com/ringctl/ringctl/internal/tracing/explore/origin"
 )
 
 // Worsening says that the spans of a service have become slower, or fail more often.

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/traceapi"
+	"github.com/ringctl/ringctl/internal/spans/traceapi"
 )
 
 // TestSlicesCoverWhatIsStored checks on random ranges that each stored second is searched or reported, and that the

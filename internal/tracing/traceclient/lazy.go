@@ -7,8 +7,8 @@ import (
 	"sync/atomic"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/trace"
-	"github.com/ringctl/ringctl/internal/tracetree"
+	"github.com/ringctl/ringctl/internal/spans/trace"
+	"github.com/ringctl/ringctl/internal/tracing/tracetree"
 )
 
 // Lazy reads the traces of any tenant for a program that runs for long. It finds the servers at the first request, and again

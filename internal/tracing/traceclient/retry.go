@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/backoff"
-	"github.com/ringctl/ringctl/internal/clock"
+	"github.com/ringctl/ringctl/internal/support/backoff"
+	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
 const maxAttempts = 8

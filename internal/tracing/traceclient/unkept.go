@@ -8,8 +8,8 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/trace"
-	"github.com/ringctl/ringctl/internal/traceapi"
+	"github.com/ringctl/ringctl/internal/spans/trace"
+	"github.com/ringctl/ringctl/internal/spans/traceapi"
 )
 
 // CheckKept marks the import as partial if a deletion hides one of its traces. It returns the retention of the tenant,

@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 var (

@@ -13,8 +13,8 @@ import (
 	"github.com/klauspost/compress/zstd"
 	"google.golang.org/protobuf/encoding/protowire"
 
-	"github.com/ringctl/ringctl/engine/receiver/translator"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/spans/trace"
+	"github.com/ringctl/ringctl/internal/spans/translator"
 )
 
 // jaegerV3 matches the result in a response of Jaeger's API v3, which is OTLP.

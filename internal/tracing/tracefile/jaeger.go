@@ -16,7 +16,7 @@ import (
 	jaeger "github.com/jaegertracing/jaeger-idl/model/v1"
 	"google.golang.org/protobuf/encoding/protowire"
 
-	"github.com/ringctl/ringctl/engine/receiver/translator"
+	"github.com/ringctl/ringctl/internal/spans/translator"
 )
 
 // The JSON of Jaeger's UI and of its /api/traces. Its Go types are internal to Jaeger. Times are in microseconds.

@@ -22,9 +22,9 @@ import (
 	"go.opentelemetry.io/collector/pdata/ptrace"
 	"golang.org/x/text/encoding/unicode"
 
-	"github.com/ringctl/ringctl/engine/trace"
-	"github.com/ringctl/ringctl/internal/script"
-	"github.com/ringctl/ringctl/internal/testsize"
+	"github.com/ringctl/ringctl/internal/spans/trace"
+	"github.com/ringctl/ringctl/internal/testing/script"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 func must[T any](v T, err error) T {

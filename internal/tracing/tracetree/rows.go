@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/topology"
+	"github.com/ringctl/ringctl/internal/tracing/topology"
 )
 
 // Label returns what a row shows after the name of a span: the statement, the peer or the route; "" if there is none.

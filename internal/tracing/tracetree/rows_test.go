@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/trace"
-	"github.com/ringctl/ringctl/internal/tracetree/treetest"
+	"github.com/ringctl/ringctl/internal/spans/trace"
+	"github.com/ringctl/ringctl/internal/tracing/tracetree/treetest"
 )
 
 const ms = time.Millisecond

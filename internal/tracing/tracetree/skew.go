@@ -3,7 +3,7 @@ package tracetree
 import (
 	"time"
 
-	"github.com/ringctl/ringctl/internal/topology"
+	"github.com/ringctl/ringctl/internal/tracing/topology"
 )
 
 // correctSkew moves the spans of a process whose clock puts them where they cannot have been.

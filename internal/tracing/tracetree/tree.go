@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // Trace is a tree of spans. It is immutable once it is shared.

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/tracetree"
-	"github.com/ringctl/ringctl/internal/tracetree/treetest"
+	"github.com/ringctl/ringctl/internal/tracing/tracetree"
+	"github.com/ringctl/ringctl/internal/tracing/tracetree/treetest"
 )
 
 func build(t testing.TB, spans ...treetest.Span) *tracetree.Trace {

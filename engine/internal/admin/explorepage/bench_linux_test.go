@@ -16,9 +16,9 @@ import (
 	"golang.org/x/sync/errgroup"
 	"golang.org/x/sys/unix"
 
-	"github.com/ringctl/ringctl/engine/internal/program/explorepage"
-	"github.com/ringctl/ringctl/internal/explore/exploretest"
-	"github.com/ringctl/ringctl/internal/traceclient"
+	"github.com/ringctl/ringctl/engine/internal/admin/explorepage"
+	"github.com/ringctl/ringctl/internal/tracing/explore/exploretest"
+	"github.com/ringctl/ringctl/internal/tracing/traceclient"
 )
 
 // storeTwoMillionSpans sends spans of ten services with 14 attributes. It returns the ID of a trace of 10,000 spans.

@@ -11,7 +11,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/ringctl/ringctl/internal/explore/exploretest"
+	"github.com/ringctl/ringctl/internal/tracing/explore/exploretest"
 )
 
 // proxyTo passes requests to a server.

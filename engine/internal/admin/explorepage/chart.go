@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/explore"
-	"github.com/ringctl/ringctl/internal/tracetree"
+	"github.com/ringctl/ringctl/internal/tracing/explore"
+	"github.com/ringctl/ringctl/internal/tracing/tracetree"
 )
 
 // chart is a drawing over time. Its paths are in a box of 100 by 100 that the browser stretches, and the positions of

@@ -6,8 +6,8 @@ import (
 	"math"
 	"strings"
 
-	"github.com/ringctl/ringctl/internal/explore"
-	"github.com/ringctl/ringctl/internal/humanize"
+	"github.com/ringctl/ringctl/internal/support/humanize"
+	"github.com/ringctl/ringctl/internal/tracing/explore"
 )
 
 const shownDifferences = 10

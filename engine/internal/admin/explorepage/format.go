@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/humanize"
-	"github.com/ringctl/ringctl/internal/tracetree"
+	"github.com/ringctl/ringctl/internal/support/humanize"
+	"github.com/ringctl/ringctl/internal/tracing/tracetree"
 )
 
 // functions are those of the templates.

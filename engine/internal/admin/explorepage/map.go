@@ -6,9 +6,9 @@ import (
 	"math"
 	"slices"
 
-	"github.com/ringctl/ringctl/internal/explore"
-	"github.com/ringctl/ringctl/internal/humanize"
-	"github.com/ringctl/ringctl/internal/tracetree"
+	"github.com/ringctl/ringctl/internal/support/humanize"
+	"github.com/ringctl/ringctl/internal/tracing/explore"
+	"github.com/ringctl/ringctl/internal/tracing/tracetree"
 )
 
 const (

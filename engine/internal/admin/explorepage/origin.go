@@ -3,7 +3,7 @@ package explorepage
 import (
 	"context"
 
-	"github.com/ringctl/ringctl/internal/explore"
+	"github.com/ringctl/ringctl/internal/tracing/explore"
 )
 
 // origins is the data of the origins and of the map. The overview loads the former after it is shown.

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/internal/program/explorepage"
-	"github.com/ringctl/ringctl/internal/explore/exploretest"
-	"github.com/ringctl/ringctl/internal/tracetree/treetest"
+	"github.com/ringctl/ringctl/engine/internal/admin/explorepage"
+	"github.com/ringctl/ringctl/internal/tracing/explore/exploretest"
+	"github.com/ringctl/ringctl/internal/tracing/tracetree/treetest"
 )
 
 // get returns the status and the body of a response. Empty credentials are not sent.

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/internal/program/explorepage"
+	"github.com/ringctl/ringctl/engine/internal/admin/explorepage"
 )
 
 func TestViewShowsCountsEarlyAndEndsWithItsClient(t *testing.T) {

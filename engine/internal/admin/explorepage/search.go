@@ -8,12 +8,12 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/ringctl/ringctl/engine/trace"
-	"github.com/ringctl/ringctl/engine/traceql"
-	"github.com/ringctl/ringctl/internal/explore"
-	"github.com/ringctl/ringctl/internal/humanize"
-	"github.com/ringctl/ringctl/internal/traceclient"
-	"github.com/ringctl/ringctl/internal/tracetree"
+	"github.com/ringctl/ringctl/internal/spans/trace"
+	"github.com/ringctl/ringctl/internal/spans/traceql"
+	"github.com/ringctl/ringctl/internal/support/humanize"
+	"github.com/ringctl/ringctl/internal/tracing/explore"
+	"github.com/ringctl/ringctl/internal/tracing/traceclient"
+	"github.com/ringctl/ringctl/internal/tracing/tracetree"
 )
 
 const (

@@ -18,7 +18,7 @@ import (
 	sdk "go.opentelemetry.io/otel/sdk/trace"
 	"go.opentelemetry.io/otel/trace"
 
-	"github.com/ringctl/ringctl/internal/explore/exploretest"
+	"github.com/ringctl/ringctl/internal/tracing/explore/exploretest"
 )
 
 const (

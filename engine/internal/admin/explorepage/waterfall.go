@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/tracetree"
+	"github.com/ringctl/ringctl/internal/tracing/tracetree"
 )
 
 // waterfall is the JSON from which web/waterfall.js draws the rows that are in sight. Times are nanoseconds from the

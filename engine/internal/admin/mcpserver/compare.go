@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/explore"
+	"github.com/ringctl/ringctl/internal/tracing/explore"
 )
 
 // These limits keep a comparison within a few kilobytes, whatever the spans contain.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/explore"
+	"github.com/ringctl/ringctl/internal/tracing/explore"
 )
 
 var originTool = tool{

@@ -21,10 +21,10 @@ import (
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/ringctl/ringctl/engine/internal/program/localapi"
-	"github.com/ringctl/ringctl/engine/metric"
-	"github.com/ringctl/ringctl/internal/explore"
-	"github.com/ringctl/ringctl/internal/traceclient"
+	"github.com/ringctl/ringctl/engine/internal/admin/localapi"
+	"github.com/ringctl/ringctl/internal/support/metric"
+	"github.com/ringctl/ringctl/internal/tracing/explore"
+	"github.com/ringctl/ringctl/internal/tracing/traceclient"
 )
 
 // New returns a server that calls api, the handler of the query API. defaults is a configuration file with all defaults.

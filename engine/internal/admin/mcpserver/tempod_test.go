@@ -11,8 +11,8 @@ import (
 
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 
-	"github.com/ringctl/ringctl/internal/explore/exploretest"
-	"github.com/ringctl/ringctl/internal/tracetree/treetest"
+	"github.com/ringctl/ringctl/internal/tracing/explore/exploretest"
+	"github.com/ringctl/ringctl/internal/tracing/tracetree/treetest"
 )
 
 type asTenant string

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ringctl/ringctl/engine/bucket"
-	"github.com/ringctl/ringctl/engine/tenant"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
+	"github.com/ringctl/ringctl/internal/spans/tenant"
 )
 
 // Config configures an [API].

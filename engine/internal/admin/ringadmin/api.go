@@ -7,8 +7,8 @@ import (
 	"io"
 	"net/http"
 
-	"github.com/ringctl/ringctl/engine/ringapi"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // apiRoutes adds the routes of the ring API.

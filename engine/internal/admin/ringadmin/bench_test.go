@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/kv/memkv"
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/kv/memkv"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // BenchmarkRingPage renders the page of a ring of 1000 instances with 512

@@ -6,9 +6,9 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/membership"
-	"github.com/ringctl/ringctl/engine/partition"
-	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/engine/internal/node/membership"
+	"github.com/ringctl/ringctl/internal/cluster/partition"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
 // The downscale endpoints change only this process and its partition. They need the same authorization as other

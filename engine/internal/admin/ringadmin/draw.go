@@ -8,7 +8,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/ringctl/ringctl/internal/tracks"
+	"github.com/ringctl/ringctl/internal/ops/tracks"
 )
 
 // drawing is the picture of a ring as the shapes of an SVG image: one track for each copy, clockwise from the top.

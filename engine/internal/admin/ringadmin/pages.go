@@ -12,8 +12,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/ringapi"
-	"github.com/ringctl/ringctl/internal/humanize"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
+	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 //go:embed page

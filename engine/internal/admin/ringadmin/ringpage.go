@@ -8,10 +8,10 @@ import (
 	"strings"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/ring"
-	"github.com/ringctl/ringctl/engine/ringapi"
-	"github.com/ringctl/ringctl/internal/humanize"
-	"github.com/ringctl/ringctl/internal/tracks"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
+	"github.com/ringctl/ringctl/internal/ops/tracks"
+	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 // ringRow is one instance on the page.

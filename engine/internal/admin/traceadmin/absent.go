@@ -3,9 +3,9 @@ package traceadmin
 import (
 	"context"
 
-	"github.com/ringctl/ringctl/engine/ringapi"
-	"github.com/ringctl/ringctl/internal/holders"
-	"github.com/ringctl/ringctl/internal/traceapi"
+	"github.com/ringctl/ringctl/internal/cluster/holders"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
+	"github.com/ringctl/ringctl/internal/spans/traceapi"
 )
 
 // Disks knows the disks that have left the cluster with spans.

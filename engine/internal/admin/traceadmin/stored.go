@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/peer/peerpb"
-	"github.com/ringctl/ringctl/internal/traceapi"
+	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
+	"github.com/ringctl/ringctl/internal/spans/traceapi"
 )
 
 // stored lists the times of a tenant's spans.

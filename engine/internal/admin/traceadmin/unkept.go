@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/traceapi"
+	"github.com/ringctl/ringctl/internal/spans/traceapi"
 )
 
 func (a *API) unkept(r *http.Request, c caller) (any, error) {

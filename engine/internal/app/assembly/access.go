@@ -7,10 +7,10 @@ import (
 	"path"
 	"strings"
 
-	"github.com/ringctl/ringctl/engine/auth"
-	"github.com/ringctl/ringctl/engine/internal/components/traceadmin"
-	"github.com/ringctl/ringctl/engine/ringapi"
-	"github.com/ringctl/ringctl/internal/traceapi"
+	"github.com/ringctl/ringctl/engine/internal/admin/traceadmin"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
+	"github.com/ringctl/ringctl/internal/spans/auth"
+	"github.com/ringctl/ringctl/internal/spans/traceapi"
 )
 
 // accessOfPath returns the access that a request to the HTTP port needs if clients have tokens: all paths of the API

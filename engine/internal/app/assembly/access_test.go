@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/auth"
+	"github.com/ringctl/ringctl/internal/spans/auth"
 )
 
 // openPaths need no token. SECURITY.md names what they reveal.

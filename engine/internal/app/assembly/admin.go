@@ -17,10 +17,10 @@ import (
 	reflectionv1 "google.golang.org/grpc/reflection/grpc_reflection_v1"
 	"google.golang.org/grpc/reflection/grpc_reflection_v1alpha"
 
-	"github.com/ringctl/ringctl/engine/connlimit"
-	"github.com/ringctl/ringctl/engine/internal/program/config"
-	"github.com/ringctl/ringctl/engine/panics"
-	"github.com/ringctl/ringctl/internal/yamltree"
+	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/support/connlimit"
+	"github.com/ringctl/ringctl/internal/support/panics"
+	"github.com/ringctl/ringctl/internal/support/yamltree"
 )
 
 // openAdmin binds the admin listener, which serves what only operators of the machine need.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/internal/program/config"
+	"github.com/ringctl/ringctl/engine/internal/app/config"
 )
 
 // The machine has a NAT interface, whose address all machines share, and one that reaches the other machines.

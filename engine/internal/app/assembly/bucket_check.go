@@ -5,9 +5,9 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/bucket"
-	"github.com/ringctl/ringctl/engine/internal/components/witness"
+	"github.com/ringctl/ringctl/engine/internal/app/witness"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
 )
 
 // bucketCheck is the part of a query-frontend's check that reads from the bucket. Requests to a bucket cost money, so

@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"path/filepath"
 
-	"github.com/ringctl/ringctl/engine/catalog"
-	"github.com/ringctl/ringctl/engine/internal/program/config"
-	"github.com/ringctl/ringctl/engine/internal/storage/bucketio"
-	"github.com/ringctl/ringctl/engine/internal/storage/diskspace"
-	"github.com/ringctl/ringctl/engine/internal/storage/rangecache"
-	"github.com/ringctl/ringctl/engine/internal/transport/remotecache"
+	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/bucket/bucketio"
+	"github.com/ringctl/ringctl/engine/internal/bucket/diskspace"
+	"github.com/ringctl/ringctl/engine/internal/bucket/rangecache"
+	"github.com/ringctl/ringctl/engine/internal/node/remotecache"
+	"github.com/ringctl/ringctl/engine/internal/storage/catalog"
 )
 
 // openBucketReads opens the caches, puts the scheduler in front of object storage, and tells the catalog to read through them.

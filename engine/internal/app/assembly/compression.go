@@ -1,8 +1,8 @@
 package assembly
 
 import (
-	"github.com/ringctl/ringctl/engine/internal/program/config"
-	"github.com/ringctl/ringctl/engine/peer"
+	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/node/peer"
 )
 
 // callCompression returns the compression of this process's calls to other nodes.

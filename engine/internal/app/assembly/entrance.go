@@ -5,7 +5,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
 // exportEntrance exports the counts from which ringctl decides that writes are refused, so that the alerts can apply

@@ -4,8 +4,8 @@ import (
 	"context"
 	"net"
 
-	"github.com/ringctl/ringctl/engine/bucket"
-	"github.com/ringctl/ringctl/engine/internal/program/config"
+	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
 )
 
 // Environment replaces the network and the object storage of a process, so that the robustness test can run whole

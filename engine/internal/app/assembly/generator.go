@@ -6,12 +6,12 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/generator"
-	"github.com/ringctl/ringctl/engine/generator/forwarder"
-	"github.com/ringctl/ringctl/engine/generator/remotewrite"
-	"github.com/ringctl/ringctl/engine/internal/program/config"
-	"github.com/ringctl/ringctl/engine/partition"
-	"github.com/ringctl/ringctl/engine/spanlog"
+	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/generator"
+	"github.com/ringctl/ringctl/engine/internal/generator/forwarder"
+	"github.com/ringctl/ringctl/engine/internal/generator/remotewrite"
+	"github.com/ringctl/ringctl/internal/cluster/partition"
+	"github.com/ringctl/ringctl/internal/cluster/spanlog"
 )
 
 // openGenerator makes this process turn spans into metrics.

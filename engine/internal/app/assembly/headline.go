@@ -9,8 +9,8 @@ import (
 
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/internal/program/localapi"
-	"github.com/ringctl/ringctl/engine/ringadmin"
+	"github.com/ringctl/ringctl/engine/internal/admin/localapi"
+	"github.com/ringctl/ringctl/engine/internal/admin/ringadmin"
 )
 
 const (

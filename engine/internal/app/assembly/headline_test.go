@@ -6,7 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/ringadmin"
+	"github.com/ringctl/ringctl/engine/internal/admin/ringadmin"
 )
 
 func TestPagesDoNotWaitForAClusterThatHangs(t *testing.T) {

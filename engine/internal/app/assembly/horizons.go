@@ -3,8 +3,8 @@ package assembly
 import (
 	"time"
 
-	"github.com/ringctl/ringctl/engine/internal/program/config"
-	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/query"
 )
 
 // Queries rely on bounds of the time that a span takes to reach a block. These follow from several settings.

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/internal/program/config"
+	"github.com/ringctl/ringctl/engine/internal/app/config"
 )
 
 func TestHorizonsFollowTheLongestWayToABlock(t *testing.T) {

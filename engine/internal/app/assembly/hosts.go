@@ -10,7 +10,7 @@ import (
 	"strings"
 	"sync/atomic"
 
-	"github.com/ringctl/ringctl/engine/internal/program/config"
+	"github.com/ringctl/ringctl/engine/internal/app/config"
 )
 
 // hosts lists the names under which a listener responds. An entry that starts with "*." stands for all subdomains.

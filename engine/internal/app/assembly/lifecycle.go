@@ -5,11 +5,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/bucket/gcs"
-	"github.com/ringctl/ringctl/engine/bucket/s3"
-	"github.com/ringctl/ringctl/engine/internal/storage/lifecycle"
-	"github.com/ringctl/ringctl/engine/tenant"
-	"github.com/ringctl/ringctl/internal/clock"
+	"github.com/ringctl/ringctl/engine/internal/bucket/gcs"
+	"github.com/ringctl/ringctl/engine/internal/bucket/lifecycle"
+	"github.com/ringctl/ringctl/engine/internal/bucket/s3"
+	"github.com/ringctl/ringctl/internal/spans/tenant"
+	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
 // lifecyclePoll is half of the shortest time of a lifecycle rule.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/internal/storage/retention"
+	"github.com/ringctl/ringctl/engine/internal/upkeep/retention"
 )
 
 // livingFor is the age up to which the claim of a backend worker shows that its cluster runs. It allows one renewal to

@@ -3,9 +3,9 @@ package assembly
 import (
 	"log/slog"
 
-	"github.com/ringctl/ringctl/engine/generator/processor"
-	"github.com/ringctl/ringctl/engine/internal/program/config"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/generator/processor"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // logReceived logs each span of an export, with the keys that Tempo uses.

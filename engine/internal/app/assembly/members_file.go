@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ringctl/ringctl/engine/durable"
+	"github.com/ringctl/ringctl/internal/support/durable"
 )
 
 // membersFile implements gossip.Memory with a file that has one address in each line. A process works without it, as

@@ -6,7 +6,7 @@ import (
 	"net"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/frontend"
+	"github.com/ringctl/ringctl/engine/internal/read/frontend"
 )
 
 type boundTo struct {

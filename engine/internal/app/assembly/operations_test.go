@@ -5,11 +5,11 @@ import (
 
 	"github.com/google/jsonschema-go/jsonschema"
 
-	"github.com/ringctl/ringctl/engine/frontend/tempopb"
-	"github.com/ringctl/ringctl/engine/internal/program/config"
-	"github.com/ringctl/ringctl/engine/ringapi"
-	"github.com/ringctl/ringctl/internal/reference"
-	"github.com/ringctl/ringctl/internal/traceapi"
+	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/read/frontend/tempopb"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
+	"github.com/ringctl/ringctl/internal/spans/traceapi"
+	"github.com/ringctl/ringctl/internal/testing/reference"
 )
 
 // operation describes a route of the HTTP port for docs/reference/openapi.yaml, with a request that tries it.

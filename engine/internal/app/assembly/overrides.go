@@ -15,11 +15,11 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/ringctl/ringctl/engine/internal/components/forwarders"
-	"github.com/ringctl/ringctl/engine/internal/program/config"
-	"github.com/ringctl/ringctl/engine/internal/storage/bucketio"
-	"github.com/ringctl/ringctl/engine/overridesapi"
-	"github.com/ringctl/ringctl/engine/tenant"
+	"github.com/ringctl/ringctl/engine/internal/admin/overridesapi"
+	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/bucket/bucketio"
+	"github.com/ringctl/ringctl/engine/internal/write/forwarders"
+	"github.com/ringctl/ringctl/internal/spans/tenant"
 )
 
 // overrides returns the limits of each tenant and follows the file with them. While

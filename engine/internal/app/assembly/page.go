@@ -5,11 +5,11 @@ import (
 	"net"
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/internal/program/config"
-	"github.com/ringctl/ringctl/engine/internal/program/explorepage"
-	"github.com/ringctl/ringctl/engine/receiver"
-	"github.com/ringctl/ringctl/engine/ringadmin"
-	"github.com/ringctl/ringctl/engine/tenant"
+	"github.com/ringctl/ringctl/engine/internal/admin/explorepage"
+	"github.com/ringctl/ringctl/engine/internal/admin/ringadmin"
+	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/write/receiver"
+	"github.com/ringctl/ringctl/internal/spans/tenant"
 )
 
 // openFirstPage serves the views of traces, and returns the page that shows them; nil if this process has none.

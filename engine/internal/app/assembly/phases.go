@@ -3,9 +3,9 @@ package assembly
 import (
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/internal/program/config"
-	"github.com/ringctl/ringctl/engine/internal/transport/multikv"
-	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/node/multikv"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
 // describePhases returns the settings with which the doctor follows a change of the cluster.

@@ -10,14 +10,14 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
-	"github.com/ringctl/ringctl/engine/internal/program/config"
-	"github.com/ringctl/ringctl/engine/membership"
-	"github.com/ringctl/ringctl/engine/peer"
-	"github.com/ringctl/ringctl/engine/querier"
-	"github.com/ringctl/ringctl/engine/replica"
-	"github.com/ringctl/ringctl/engine/ringapi"
-	"github.com/ringctl/ringctl/engine/tenant"
-	"github.com/ringctl/ringctl/internal/clock"
+	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/node/membership"
+	"github.com/ringctl/ringctl/engine/internal/node/peer"
+	"github.com/ringctl/ringctl/engine/internal/read/querier"
+	"github.com/ringctl/ringctl/engine/internal/replication/replica"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
+	"github.com/ringctl/ringctl/internal/spans/tenant"
+	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
 // placing is one version of the overrides that place spans. Tenants cannot set these themselves.

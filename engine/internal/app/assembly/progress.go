@@ -6,9 +6,9 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/ringctl/ringctl/engine/ringapi"
-	"github.com/ringctl/ringctl/internal/clock"
-	"github.com/ringctl/ringctl/internal/humanize"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
+	"github.com/ringctl/ringctl/internal/support/clock"
+	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 // backlog returns the arrival of the oldest data that is not in the bucket, and the age that such data usually reaches.

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"net"
 
-	"github.com/ringctl/ringctl/engine/internal/program/config"
-	"github.com/ringctl/ringctl/engine/receiver"
-	"github.com/ringctl/ringctl/engine/security"
+	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/write/receiver"
+	"github.com/ringctl/ringctl/internal/support/security"
 )
 
 // receiverEndpoints returns the endpoints with their certificates.

@@ -17,10 +17,10 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kfake"
 
-	"github.com/ringctl/ringctl/engine/internal/program/config"
-	"github.com/ringctl/ringctl/internal/await"
-	"github.com/ringctl/ringctl/internal/reference"
+	"github.com/ringctl/ringctl/engine/internal/app/config"
 	"github.com/ringctl/ringctl/internal/released"
+	"github.com/ringctl/ringctl/internal/testing/await"
+	"github.com/ringctl/ringctl/internal/testing/reference"
 )
 
 // everyFeature enables all that has metrics or routes of its own.

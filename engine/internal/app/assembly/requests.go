@@ -10,7 +10,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/ringctl/ringctl/engine/metric"
+	"github.com/ringctl/ringctl/internal/support/metric"
 )
 
 // requestMetrics measures the requests of the HTTP API, under the name that Tempo's rules and dashboards use.

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/internal/program/config"
+	"github.com/ringctl/ringctl/engine/internal/app/config"
 )
 
 // reachableHost returns the host that a process without gossip registers in the rings: the one it listens on, or else an

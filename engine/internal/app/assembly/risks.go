@@ -12,11 +12,11 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/ringctl/ringctl/engine/backendworker"
-	"github.com/ringctl/ringctl/engine/metric"
-	"github.com/ringctl/ringctl/engine/ringapi"
-	"github.com/ringctl/ringctl/engine/security"
-	"github.com/ringctl/ringctl/internal/humanize"
+	"github.com/ringctl/ringctl/engine/internal/upkeep/backendworker"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
+	"github.com/ringctl/ringctl/internal/support/humanize"
+	"github.com/ringctl/ringctl/internal/support/metric"
+	"github.com/ringctl/ringctl/internal/support/security"
 )
 
 // risks has the inputs of [Engine.currentRisks].

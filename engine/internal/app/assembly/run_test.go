@@ -14,7 +14,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/peer"
+	"github.com/ringctl/ringctl/engine/internal/node/peer"
 )
 
 func TestPartsStopInReverse(t *testing.T) {

@@ -17,14 +17,14 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 	"google.golang.org/grpc"
 
-	"github.com/ringctl/ringctl/engine/auth"
-	"github.com/ringctl/ringctl/engine/connlimit"
-	"github.com/ringctl/ringctl/engine/frontend"
-	"github.com/ringctl/ringctl/engine/panics"
-	"github.com/ringctl/ringctl/engine/peer"
-	"github.com/ringctl/ringctl/engine/security"
-	"github.com/ringctl/ringctl/internal/grpcserve"
-	"github.com/ringctl/ringctl/internal/httpserve"
+	"github.com/ringctl/ringctl/engine/internal/node/peer"
+	"github.com/ringctl/ringctl/engine/internal/read/frontend"
+	"github.com/ringctl/ringctl/engine/internal/support/connlimit"
+	"github.com/ringctl/ringctl/engine/internal/support/grpcserve"
+	"github.com/ringctl/ringctl/internal/spans/auth"
+	"github.com/ringctl/ringctl/internal/support/httpserve"
+	"github.com/ringctl/ringctl/internal/support/panics"
+	"github.com/ringctl/ringctl/internal/support/security"
 )
 
 // listen binds a port. Its error names the setting to change.

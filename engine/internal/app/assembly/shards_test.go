@@ -3,8 +3,8 @@ package assembly
 import (
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/internal/program/config"
-	"github.com/ringctl/ringctl/engine/tenant"
+	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/internal/spans/tenant"
 )
 
 func TestOnlySizesOfShardsChangeTheirHash(t *testing.T) {

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/internal/program/config"
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // TestTasksAreTakenOver checks that the tasks of a dead block-builder or backend worker go to others, and that all other tasks stay.

@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/catalog"
-	"github.com/ringctl/ringctl/engine/internal/program/config"
+	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/storage/catalog"
 )
 
 // opened is a whole process in a folder of the test that is never run.

@@ -8,9 +8,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/spanlog"
-	"github.com/ringctl/ringctl/internal/backoff"
-	"github.com/ringctl/ringctl/internal/clock"
+	"github.com/ringctl/ringctl/internal/cluster/spanlog"
+	"github.com/ringctl/ringctl/internal/support/backoff"
+	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
 // topicPoll is the time between two checks of the Kafka topic.

@@ -5,7 +5,7 @@ import (
 	"net/http/httptest"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/auth"
+	"github.com/ringctl/ringctl/internal/spans/auth"
 )
 
 func TestUsageNeedsTheTokenOfAllTenants(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/support/oncelog"
 	"github.com/ringctl/ringctl/engine/internal/support/wrongport"
-	"github.com/ringctl/ringctl/engine/receiver"
+	"github.com/ringctl/ringctl/engine/internal/write/receiver"
 )
 
 // signposts sends senders at the ports of queries and of nodes on to the receivers.

@@ -18,14 +18,14 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"github.com/ringctl/ringctl/engine/bucket"
-	"github.com/ringctl/ringctl/engine/internal/components/backup"
-	"github.com/ringctl/ringctl/engine/internal/program/assembly"
-	"github.com/ringctl/ringctl/engine/internal/program/config"
+	"github.com/ringctl/ringctl/engine/internal/app/assembly"
+	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/app/machine"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
+	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
 	"github.com/ringctl/ringctl/engine/internal/storage/identity"
-	"github.com/ringctl/ringctl/engine/internal/support/machine"
-	"github.com/ringctl/ringctl/engine/peer/peerpb"
-	"github.com/ringctl/ringctl/internal/humanize"
+	"github.com/ringctl/ringctl/engine/internal/upkeep/backup"
+	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 const backupHelp = `Back up a running tempod, with its recent spans, and check the result.

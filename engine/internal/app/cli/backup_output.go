@@ -6,8 +6,8 @@ import (
 	"io"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/internal/components/backup"
-	"github.com/ringctl/ringctl/internal/humanize"
+	"github.com/ringctl/ringctl/engine/internal/upkeep/backup"
+	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 // backupReport holds what --output json prints. A command fills the parts that it has reached.

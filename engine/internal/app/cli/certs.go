@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/ringctl/ringctl/engine/security"
+	"github.com/ringctl/ringctl/internal/support/security"
 )
 
 // createCertificates runs "tempod certs DIR [HOST...]".

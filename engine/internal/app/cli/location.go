@@ -10,9 +10,9 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/ringctl/ringctl/engine/folderlock"
-	"github.com/ringctl/ringctl/engine/internal/program/config"
-	"github.com/ringctl/ringctl/internal/shell"
+	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/internal/support/folderlock"
+	"github.com/ringctl/ringctl/internal/support/shell"
 )
 
 // location holds the two flags that can name a copy.

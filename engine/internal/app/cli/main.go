@@ -12,10 +12,10 @@ import (
 	"sync"
 	"syscall"
 
-	"github.com/ringctl/ringctl/engine/folderlock"
-	"github.com/ringctl/ringctl/engine/internal/program/assembly"
-	"github.com/ringctl/ringctl/engine/internal/program/config"
-	"github.com/ringctl/ringctl/engine/internal/support/memory"
+	"github.com/ringctl/ringctl/engine/internal/app/assembly"
+	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/app/memory"
+	"github.com/ringctl/ringctl/internal/support/folderlock"
 )
 
 // Exit codes of tempod.

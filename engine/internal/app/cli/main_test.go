@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/internal/program/assembly"
+	"github.com/ringctl/ringctl/engine/internal/app/assembly"
 )
 
 // TestStopWhileStarting asks tempod to stop while it waits for a bucket that says

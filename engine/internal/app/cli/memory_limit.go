@@ -9,9 +9,9 @@ import (
 
 	"github.com/KimMachineGun/automemlimit/memlimit"
 
-	"github.com/ringctl/ringctl/engine/internal/program/config"
-	"github.com/ringctl/ringctl/engine/internal/support/memory"
-	"github.com/ringctl/ringctl/internal/clock"
+	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/app/memory"
+	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
 // setMemoryLimit sets the soft memory limit of the Go runtime from the configuration or the control group. GOMEMLIMIT wins

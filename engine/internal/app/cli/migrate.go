@@ -6,12 +6,12 @@ import (
 	"io"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/bucket"
-	"github.com/ringctl/ringctl/engine/internal/components/migration"
-	"github.com/ringctl/ringctl/engine/internal/program/assembly"
-	"github.com/ringctl/ringctl/engine/internal/program/config"
-	"github.com/ringctl/ringctl/engine/internal/program/tempoconfig"
+	"github.com/ringctl/ringctl/engine/internal/app/assembly"
+	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/app/tempoconfig"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/engine/internal/storage/sharedbucket"
+	"github.com/ringctl/ringctl/engine/internal/upkeep/migration"
 )
 
 // bucketCommand is a subcommand that works on the bucket. Its exit code counts unless there is an error.

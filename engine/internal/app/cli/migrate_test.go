@@ -9,12 +9,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/bucket"
-	"github.com/ringctl/ringctl/engine/bucket/local"
-	"github.com/ringctl/ringctl/engine/catalog/catalogtest"
-	"github.com/ringctl/ringctl/engine/internal/program/assembly"
-	"github.com/ringctl/ringctl/engine/internal/program/config"
-	"github.com/ringctl/ringctl/engine/tempoblock/tempotest"
+	"github.com/ringctl/ringctl/engine/internal/app/assembly"
+	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
+	"github.com/ringctl/ringctl/engine/internal/bucket/local"
+	"github.com/ringctl/ringctl/engine/internal/storage/catalog/catalogtest"
+	"github.com/ringctl/ringctl/internal/testing/tempotest"
 )
 
 func TestMigrateCommands(t *testing.T) {

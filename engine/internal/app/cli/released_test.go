@@ -4,7 +4,7 @@ import (
 	"flag"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/internal/program/config"
+	"github.com/ringctl/ringctl/engine/internal/app/config"
 	"github.com/ringctl/ringctl/internal/released"
 )
 

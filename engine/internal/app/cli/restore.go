@@ -6,13 +6,13 @@ import (
 	"io"
 	"os"
 
-	"github.com/ringctl/ringctl/engine/bucket"
-	"github.com/ringctl/ringctl/engine/catalog"
-	"github.com/ringctl/ringctl/engine/internal/components/backup"
-	"github.com/ringctl/ringctl/engine/internal/program/assembly"
-	"github.com/ringctl/ringctl/engine/internal/program/config"
+	"github.com/ringctl/ringctl/engine/internal/app/assembly"
+	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
+	"github.com/ringctl/ringctl/engine/internal/storage/catalog"
 	"github.com/ringctl/ringctl/engine/internal/storage/sharedbucket"
-	"github.com/ringctl/ringctl/internal/humanize"
+	"github.com/ringctl/ringctl/engine/internal/upkeep/backup"
+	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 const restoreHelp = `Copy a backup to the storage that --config.file and --data.dir name.

@@ -3,7 +3,7 @@ package cli
 import (
 	"flag"
 
-	"github.com/ringctl/ringctl/engine/internal/program/config"
+	"github.com/ringctl/ringctl/engine/internal/app/config"
 )
 
 // tempoFlag is the usage of flags that exist for command lines written for Tempo. The help omits them.

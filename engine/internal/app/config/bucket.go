@@ -1,9 +1,9 @@
 package config
 
 import (
-	"github.com/ringctl/ringctl/engine/bucket/azure"
-	"github.com/ringctl/ringctl/engine/bucket/gcs"
-	"github.com/ringctl/ringctl/engine/bucket/s3"
+	"github.com/ringctl/ringctl/engine/internal/bucket/azure"
+	"github.com/ringctl/ringctl/engine/internal/bucket/gcs"
+	"github.com/ringctl/ringctl/engine/internal/bucket/s3"
 )
 
 // BucketConfig configures where objects are stored.

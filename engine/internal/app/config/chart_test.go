@@ -12,10 +12,10 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/ringctl/ringctl/engine/internal/program/config"
-	"github.com/ringctl/ringctl/engine/tenant"
-	"github.com/ringctl/ringctl/internal/script"
-	"github.com/ringctl/ringctl/internal/testsize"
+	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/internal/spans/tenant"
+	"github.com/ringctl/ringctl/internal/testing/script"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 const (
@@ -96,7 +96,7 @@ func (b block) rule(names []string) any {
 func keyNames(t *testing.T) []string {
 	names := map[string]bool{}
 	for _, file := range []string{"docs/reference/configuration.md", "docs/reference/tempo-keys.md",
-		"engine/internal/program/tempoconfig/fates.txt", "engine/internal/program/tempoconfig/keys.go"} {
+		"engine/internal/app/tempoconfig/fates.txt", "engine/internal/app/tempoconfig/keys.go"} {
 		text, err := os.ReadFile("../../../../" + file)
 		if err != nil {
 			t.Fatal(err)

@@ -3,15 +3,15 @@ package config
 import (
 	"time"
 
-	"github.com/ringctl/ringctl/engine/generator/remotewrite"
-	"github.com/ringctl/ringctl/engine/gossip"
-	"github.com/ringctl/ringctl/engine/internal/components/forwarders"
-	"github.com/ringctl/ringctl/engine/internal/components/usage"
-	"github.com/ringctl/ringctl/engine/internal/transport/remotecache"
-	"github.com/ringctl/ringctl/engine/secret"
-	"github.com/ringctl/ringctl/engine/security"
-	"github.com/ringctl/ringctl/engine/spanlog"
-	"github.com/ringctl/ringctl/engine/tenant"
+	"github.com/ringctl/ringctl/engine/internal/generator/remotewrite"
+	"github.com/ringctl/ringctl/engine/internal/node/remotecache"
+	"github.com/ringctl/ringctl/engine/internal/write/forwarders"
+	"github.com/ringctl/ringctl/engine/internal/write/usage"
+	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/spanlog"
+	"github.com/ringctl/ringctl/internal/spans/tenant"
+	"github.com/ringctl/ringctl/internal/support/secret"
+	"github.com/ringctl/ringctl/internal/support/security"
 )
 
 // Config is the configuration of tempod. Keys have Tempo's names where the meaning is the same. [Default] creates it; a file, the

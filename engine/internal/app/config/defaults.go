@@ -5,12 +5,12 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/generator"
-	"github.com/ringctl/ringctl/engine/gossip"
-	"github.com/ringctl/ringctl/engine/internal/components/usage"
-	"github.com/ringctl/ringctl/engine/receiver"
-	"github.com/ringctl/ringctl/engine/spanlog"
-	"github.com/ringctl/ringctl/engine/tenant"
+	"github.com/ringctl/ringctl/engine/internal/generator"
+	"github.com/ringctl/ringctl/engine/internal/write/receiver"
+	"github.com/ringctl/ringctl/engine/internal/write/usage"
+	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/spanlog"
+	"github.com/ringctl/ringctl/internal/spans/tenant"
 )
 
 // Names of what a process can be asked to be.

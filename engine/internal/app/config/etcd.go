@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ringctl/ringctl/engine/security"
+	"github.com/ringctl/ringctl/internal/support/security"
 )
 
 // EtcdConfig configures the client of an etcd cluster.

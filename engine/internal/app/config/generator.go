@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/generator"
+	"github.com/ringctl/ringctl/engine/internal/generator"
 )
 
 // Values of metrics_generator.ring_mode.

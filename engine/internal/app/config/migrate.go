@@ -8,8 +8,8 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/ringctl/ringctl/engine/internal/program/tempoconfig"
-	"github.com/ringctl/ringctl/internal/yamltree"
+	"github.com/ringctl/ringctl/engine/internal/app/tempoconfig"
+	"github.com/ringctl/ringctl/internal/support/yamltree"
 )
 
 // Migrate writes the configuration file with tempod's names and without keys that have no effect, and returns a line for each

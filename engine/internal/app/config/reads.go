@@ -1,7 +1,7 @@
 package config
 
 import (
-	"github.com/ringctl/ringctl/engine/bucket"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
 )
 
 // ReadsConfig configures how blocks are read from object storage.

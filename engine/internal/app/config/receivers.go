@@ -5,9 +5,9 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/ringctl/ringctl/engine/receiver"
-	"github.com/ringctl/ringctl/engine/security"
-	"github.com/ringctl/ringctl/internal/yamltree"
+	"github.com/ringctl/ringctl/engine/internal/write/receiver"
+	"github.com/ringctl/ringctl/internal/support/security"
+	"github.com/ringctl/ringctl/internal/support/yamltree"
 )
 
 // ReceiversConfig configures the endpoints for senders. Of Jaeger, Zipkin and Kafka, only what a configuration names is

@@ -13,8 +13,8 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/ringctl/ringctl/internal/reference"
 	"github.com/ringctl/ringctl/internal/released"
+	"github.com/ringctl/ringctl/internal/testing/reference"
 )
 
 // setting is a key of the configuration file.

@@ -3,8 +3,8 @@ package config
 import (
 	"path/filepath"
 
-	"github.com/ringctl/ringctl/engine/membership"
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/engine/internal/node/membership"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // Names of the rings in pages, metrics, messages and ringctl.

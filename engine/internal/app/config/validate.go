@@ -9,9 +9,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ringctl/ringctl/engine/internal/components/forwarders"
-	"github.com/ringctl/ringctl/engine/ringadmin"
-	"github.com/ringctl/ringctl/engine/security"
+	"github.com/ringctl/ringctl/engine/internal/admin/ringadmin"
+	"github.com/ringctl/ringctl/engine/internal/write/forwarders"
+	"github.com/ringctl/ringctl/internal/support/security"
 )
 
 // minMemory is the smallest memory limit in which an idle process fits.

@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/kubeapi"
+	"github.com/ringctl/ringctl/internal/support/kubeapi"
 )
 
 // Reason is the reason of a shutdown.

@@ -14,7 +14,7 @@ import (
 	"syscall"
 	"unicode"
 
-	"github.com/ringctl/ringctl/engine/folderlock"
+	"github.com/ringctl/ringctl/internal/support/folderlock"
 )
 
 // Folder describes the file system of a folder.

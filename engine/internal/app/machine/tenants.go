@@ -12,7 +12,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/ringctl/ringctl/engine/tenant"
+	"github.com/ringctl/ringctl/internal/spans/tenant"
 )
 
 // TenantFolders keeps tenants apart where the file system does not. The zero value accepts every tenant. Call Add

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/support/lru"
-	"github.com/ringctl/ringctl/internal/clock"
+	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
 // Class is a purpose of memory.

@@ -5,7 +5,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/ringctl/ringctl/internal/yamltree"
+	"github.com/ringctl/ringctl/internal/support/yamltree"
 )
 
 // keepNoCompression spells out an empty grpc_compression, with which Tempo turns compression off. Other empty values

@@ -12,11 +12,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/internal/program/config"
-	"github.com/ringctl/ringctl/engine/internal/program/tempoconfig"
-	"github.com/ringctl/ringctl/engine/tenant"
-	"github.com/ringctl/ringctl/internal/reference"
-	"github.com/ringctl/ringctl/internal/yamltree"
+	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/app/tempoconfig"
+	"github.com/ringctl/ringctl/internal/spans/tenant"
+	"github.com/ringctl/ringctl/internal/support/yamltree"
+	"github.com/ringctl/ringctl/internal/testing/reference"
 )
 
 // tempoKeys returns the names of Tempo's keys by their block, which ends with a dot.

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/internal/program/config"
-	"github.com/ringctl/ringctl/internal/script"
+	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/internal/testing/script"
 )
 
 // The output of a configuration is its warnings, its mistakes, and the values of the keys that the command names.

@@ -7,7 +7,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/ringctl/ringctl/internal/yamltree"
+	"github.com/ringctl/ringctl/internal/support/yamltree"
 )
 
 // calledClients configure the calls of Tempo that tempod makes too. The others go to components that tempod never

@@ -11,8 +11,8 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/ringctl/ringctl/engine/tenant"
-	"github.com/ringctl/ringctl/internal/yamltree"
+	"github.com/ringctl/ringctl/internal/spans/tenant"
+	"github.com/ringctl/ringctl/internal/support/yamltree"
 )
 
 // walker visits a file together with the types that it is decoded into. It respells values, and removes the keys that

@@ -16,7 +16,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
 const (

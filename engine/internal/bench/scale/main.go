@@ -1,11 +1,11 @@
 // Scale computes what large installations take from measured constants, and writes the tables of
 // docs/explanations/scaling.md:
 //
-//	go run ./bench/scale
+//	go run ./engine/internal/bench/scale
 //
 // With -check it measures the constants that depend on the number of blocks, in a bucket of small blocks:
 //
-//	go run ./bench/scale -check 10000
+//	go run ./engine/internal/bench/scale -check 10000
 package main
 
 import (

@@ -6,12 +6,14 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"github.com/ringctl/ringctl/internal/testing/reference"
 )
 
 func TestDocumentHasTheTables(t *testing.T) {
 	var text []byte
 	for _, page := range []string{"explanations/scaling.md", "development/large-buckets.md"} {
-		part, err := os.ReadFile("../../docs/" + page)
+		part, err := os.ReadFile(reference.Path(t, "docs/"+page))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -19,13 +21,13 @@ func TestDocumentHasTheTables(t *testing.T) {
 	}
 	for table := range strings.SplitSeq(tables(), "\n\n") {
 		if !strings.Contains(string(text), strings.TrimSpace(table)) {
-			t.Errorf("scaling.md and large-buckets.md lack this table of go run ./bench/scale:\n%s", table)
+			t.Errorf("scaling.md and large-buckets.md lack this table of go run ./engine/internal/bench/scale:\n%s", table)
 		}
 	}
 }
 
 func TestConstantsAreTheMeasuredOnes(t *testing.T) {
-	text, err := os.ReadFile("../RESULTS.md")
+	text, err := os.ReadFile(reference.Path(t, "bench/RESULTS.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,7 +1,7 @@
 // Command shift fills a bucket with copies of a block that have other times and trace IDs. So hundreds of millions of realistic
 // spans take minutes to write:
 //
-//	go run ./bench/shift -copies 100 -step 36s DIR/blocks/single-tenant/BLOCK OTHER/blocks/single-tenant
+//	go run ./engine/internal/bench/shift -copies 100 -step 36s DIR/blocks/single-tenant/BLOCK OTHER/blocks/single-tenant
 //
 // The first copy starts with the original, each further one a step earlier. The copies are only for measuring: the bounds in
 // their Parquet metadata are those of the original.
@@ -23,8 +23,8 @@ import (
 	"github.com/klauspost/compress/zstd"
 	"github.com/parquet-go/parquet-go/bloom"
 
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/block/parquet"
+	"github.com/ringctl/ringctl/engine/internal/columnar/parquet"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
 )
 
 func main() {

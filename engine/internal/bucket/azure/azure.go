@@ -18,9 +18,9 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/ringctl/ringctl/engine/bucket"
-	"github.com/ringctl/ringctl/engine/bucket/rest"
-	"github.com/ringctl/ringctl/engine/secret"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
+	"github.com/ringctl/ringctl/engine/internal/bucket/rest"
+	"github.com/ringctl/ringctl/internal/support/secret"
 )
 
 // Config configures the container and its credentials. Keys are named as in Tempo's

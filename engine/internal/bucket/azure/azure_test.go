@@ -10,10 +10,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/bucket"
-	"github.com/ringctl/ringctl/engine/bucket/buckettest"
-	"github.com/ringctl/ringctl/engine/bucket/rest"
-	"github.com/ringctl/ringctl/engine/bucket/s3"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
+	"github.com/ringctl/ringctl/engine/internal/bucket/buckettest"
+	"github.com/ringctl/ringctl/engine/internal/bucket/rest"
+	"github.com/ringctl/ringctl/engine/internal/bucket/s3"
 )
 
 // TestAcceptanceOnServer runs against the server in RINGCTL_TEST_AZURE, http://account:key@host:port.

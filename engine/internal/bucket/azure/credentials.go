@@ -16,7 +16,7 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
 	"github.com/Azure/azure-sdk-for-go/sdk/azidentity"
 
-	"github.com/ringctl/ringctl/engine/bucket/rest"
+	"github.com/ringctl/ringctl/engine/internal/bucket/rest"
 	"github.com/ringctl/ringctl/engine/internal/support/azureauth"
 )
 

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/support/querycost"
-	"github.com/ringctl/ringctl/engine/panics"
-	"github.com/ringctl/ringctl/internal/backoff"
+	"github.com/ringctl/ringctl/internal/support/backoff"
+	"github.com/ringctl/ringctl/internal/support/panics"
 )
 
 const (

@@ -14,7 +14,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/bucket"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
 )
 
 // Run tests the buckets that fresh returns. Each one must be empty.

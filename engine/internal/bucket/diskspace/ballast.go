@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/bucket"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
 )
 
 // The ballast is a hundredth of the disk, up to these limits. Each file is one inode to give away.

@@ -19,8 +19,8 @@ import (
 
 	"golang.org/x/oauth2/google"
 
-	"github.com/ringctl/ringctl/engine/bucket"
-	"github.com/ringctl/ringctl/engine/bucket/rest"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
+	"github.com/ringctl/ringctl/engine/internal/bucket/rest"
 )
 
 // Config configures the bucket. Keys are named as in Tempo's storage.trace.gcs.

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/bucket"
-	"github.com/ringctl/ringctl/engine/bucket/buckettest"
-	"github.com/ringctl/ringctl/engine/bucket/rest"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
+	"github.com/ringctl/ringctl/engine/internal/bucket/buckettest"
+	"github.com/ringctl/ringctl/engine/internal/bucket/rest"
 )
 
 // TestAcceptanceOnServer runs against the server in RINGCTL_TEST_GCS, http://host:port.

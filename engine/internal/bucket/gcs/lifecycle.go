@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/ringctl/ringctl/engine/internal/storage/lifecycle"
+	"github.com/ringctl/ringctl/engine/internal/bucket/lifecycle"
 )
 
 // LifecycleRules returns the rules that delete current objects by their age. Not for use outside this module.

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/internal/storage/lifecycle"
+	"github.com/ringctl/ringctl/engine/internal/bucket/lifecycle"
 )
 
 func TestLifecycleRulesAreThoseThatDeleteCurrentObjects(t *testing.T) {

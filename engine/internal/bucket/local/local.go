@@ -21,8 +21,8 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/bucket"
-	"github.com/ringctl/ringctl/engine/durable"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
+	"github.com/ringctl/ringctl/internal/support/durable"
 )
 
 // tempSuffix ends the names of unfinished files. [bucket.CheckName] refuses it for

@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/bucket"
-	"github.com/ringctl/ringctl/engine/bucket/buckettest"
-	"github.com/ringctl/ringctl/engine/bucket/local"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
+	"github.com/ringctl/ringctl/engine/internal/bucket/buckettest"
+	"github.com/ringctl/ringctl/engine/internal/bucket/local"
 )
 
 func newBucket(t *testing.T) *local.Bucket {

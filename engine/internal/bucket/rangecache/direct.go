@@ -6,7 +6,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/ringctl/ringctl/engine/bucket"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
 )
 
 const (

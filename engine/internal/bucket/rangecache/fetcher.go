@@ -6,7 +6,7 @@ import (
 	"io"
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/bucket"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
 )
 
 // Fetcher is the way in which a block gets its bytes. A [Reader] serves object storage, where a request is slow; a

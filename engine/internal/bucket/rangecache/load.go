@@ -7,7 +7,7 @@ import (
 	"path"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/bucket"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
 )
 
 // Remote is a cache that processes share. It returns only undamaged values.

@@ -17,9 +17,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/bucket"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/engine/internal/support/lru"
-	"github.com/ringctl/ringctl/engine/panics"
+	"github.com/ringctl/ringctl/internal/support/panics"
 )
 
 // Store is a bucket that allocates the memory of a read itself.

@@ -18,9 +18,9 @@ import (
 
 	"golang.org/x/oauth2"
 
-	"github.com/ringctl/ringctl/engine/internal/storage/bucketio"
-	"github.com/ringctl/ringctl/internal/backoff"
-	"github.com/ringctl/ringctl/internal/clock"
+	"github.com/ringctl/ringctl/engine/internal/bucket/bucketio"
+	"github.com/ringctl/ringctl/internal/support/backoff"
+	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
 const (

@@ -15,8 +15,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/bucket"
-	"github.com/ringctl/ringctl/engine/bucket/buckettest"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
+	"github.com/ringctl/ringctl/engine/internal/bucket/buckettest"
 )
 
 // store is a server with objects, and the API that talks to it. Packages gcs and azure test the real APIs.

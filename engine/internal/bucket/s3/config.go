@@ -7,14 +7,14 @@ import (
 	"errors"
 	"fmt"
 	"github.com/minio/minio-go/v7/pkg/tags"
-	"github.com/ringctl/ringctl/engine/bucket"
-	"github.com/ringctl/ringctl/engine/security"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
+	"github.com/ringctl/ringctl/internal/support/security"
 	"os"
 	"strings"
 
 	"github.com/minio/minio-go/v7/pkg/encrypt"
 
-	"github.com/ringctl/ringctl/engine/secret"
+	"github.com/ringctl/ringctl/internal/support/secret"
 )
 
 // Config configures the bucket and its credentials. Keys are named as in Tempo's

@@ -8,7 +8,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/minio/minio-go/v7/pkg/credentials"
 
-	"github.com/ringctl/ringctl/engine/internal/support/awsauth"
+	"github.com/ringctl/ringctl/internal/support/awsauth"
 )
 
 func (c *Config) credentials(ctx context.Context) (*credentials.Credentials, error) {

@@ -8,7 +8,7 @@ import (
 	"github.com/minio/minio-go/v7"
 	s3rules "github.com/minio/minio-go/v7/pkg/lifecycle"
 
-	"github.com/ringctl/ringctl/engine/internal/storage/lifecycle"
+	"github.com/ringctl/ringctl/engine/internal/bucket/lifecycle"
 )
 
 // LifecycleRules returns the rules that apply to objects with the configured tags. Not for use outside this module.

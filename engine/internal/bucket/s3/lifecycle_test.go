@@ -7,8 +7,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/bucket/s3"
-	"github.com/ringctl/ringctl/engine/internal/storage/lifecycle"
+	"github.com/ringctl/ringctl/engine/internal/bucket/lifecycle"
+	"github.com/ringctl/ringctl/engine/internal/bucket/s3"
 )
 
 func TestLifecycleRulesAreThoseThatTakeObjects(t *testing.T) {

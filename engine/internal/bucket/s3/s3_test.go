@@ -17,9 +17,9 @@ import (
 	"github.com/johannesboyne/gofakes3/backend/s3mem"
 	"go.yaml.in/yaml/v3"
 
-	"github.com/ringctl/ringctl/engine/bucket"
-	"github.com/ringctl/ringctl/engine/bucket/buckettest"
-	"github.com/ringctl/ringctl/engine/bucket/s3"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
+	"github.com/ringctl/ringctl/engine/internal/bucket/buckettest"
+	"github.com/ringctl/ringctl/engine/internal/bucket/s3"
 )
 
 // newServer starts an S3 server in this process with the bucket "traces". wrap may

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/bucket/s3"
+	"github.com/ringctl/ringctl/engine/internal/bucket/s3"
 )
 
 // redirect sends the requests for any host to a server of the test, and records them.

@@ -8,7 +8,7 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 func describe(g trace.Group) string { return fmt.Sprintf("%q %q %q", g.Raw, g.SchemaURL, g.Unknown) }

@@ -6,8 +6,8 @@ import (
 	"hash/maphash"
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/block/parquet"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/engine/internal/columnar/parquet"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // List holds groups as sequences of parts. It is immutable, and the zero value is empty.

@@ -11,8 +11,8 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // Few is the most spans with one ID that are compared by their stored hashes. It is well above the copies that

@@ -10,7 +10,7 @@ import (
 	"context"
 	"sync"
 
-	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
 )
 
 // Pace is the certainty of the reads of a plan.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/traceql"
+	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
 
 func describe(n Needs) string {

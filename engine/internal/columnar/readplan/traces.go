@@ -1,8 +1,8 @@
 package readplan
 
 import (
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // ForTraces returns the needs of [columnar.EachTrace] on all segments of a source. ids must ascend.

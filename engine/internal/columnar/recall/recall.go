@@ -5,7 +5,7 @@ import (
 	"context"
 	"strings"
 
-	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
 )
 
 // Kind names results of the type V. No two kinds have the same name.

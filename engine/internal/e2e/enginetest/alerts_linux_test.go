@@ -42,7 +42,7 @@ func replaceFile(t testing.TB, path, text string) {
 func startAlerts(t *testing.T, nodes []*node) {
 	dir, targets := t.TempDir(), []string{exporterAddr}
 	for i, file := range shippedRules {
-		text, err := os.ReadFile(filepath.Join("..", "..", file))
+		text, err := os.ReadFile(filepath.Join("../../../..", file))
 		if err != nil {
 			t.Fatal(err)
 		}

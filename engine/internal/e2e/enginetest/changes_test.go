@@ -19,8 +19,8 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 	healthpb "google.golang.org/grpc/health/grpc_health_v1"
 
-	"github.com/ringctl/ringctl/engine/security"
-	"github.com/ringctl/ringctl/internal/testsize"
+	"github.com/ringctl/ringctl/internal/support/security"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 // restart stops a node gracefully, starts it with the current configuration, and waits until all nodes see all ingesters.

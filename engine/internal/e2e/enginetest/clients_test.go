@@ -26,7 +26,7 @@ func TestClientsOfOtherProtocols(t *testing.T) {
 	if dir == "" {
 		t.Skip("RINGCTL_TEST_CLIENTS is not set")
 	}
-	sources, err := filepath.Abs("../../interop/clients")
+	sources, err := filepath.Abs("../../../../interop/clients")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -20,9 +20,9 @@ import (
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 
-	"github.com/ringctl/ringctl/engine/internal/components/traceadmin/redactionpb"
-	"github.com/ringctl/ringctl/internal/testsize"
-	"github.com/ringctl/ringctl/internal/traceapi"
+	"github.com/ringctl/ringctl/engine/internal/admin/traceadmin/redactionpb"
+	"github.com/ringctl/ringctl/internal/spans/traceapi"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 const traceAdminToken = "0123456789abcdef-traces"

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ringctl/ringctl/internal/testsize"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 // lastSegment returns the newest log segment of a single process.

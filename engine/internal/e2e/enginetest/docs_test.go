@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ringctl/ringctl/internal/testsize"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 // TestDocumentedCluster runs the commands that docs/configuration/cluster.md shows for a cluster of three nodes, on other loopback
@@ -22,7 +22,7 @@ func TestDocumentedCluster(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("needs several loopback addresses")
 	}
-	text, err := os.ReadFile("../../docs/configuration/cluster.md")
+	text, err := os.ReadFile("../../../../docs/configuration/cluster.md")
 	if err != nil {
 		t.Fatal(err)
 	}

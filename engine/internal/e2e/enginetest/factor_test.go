@@ -5,7 +5,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/ringctl/ringctl/internal/testsize"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 // TestChangingTheReplicationFactor goes from factor 3 to 1 and back under load, as the manual says. The

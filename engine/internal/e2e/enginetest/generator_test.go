@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ringctl/ringctl/internal/testsize"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 // TestGeneratedMetricsCountEverySpanOnce restarts a metrics-generator and an ingester while spans with three replicas

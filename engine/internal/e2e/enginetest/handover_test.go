@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/ringctl/ringctl/client"
-	"github.com/ringctl/ringctl/internal/testsize"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 // TestFlushOnRequest shuts down the only ingester, whose configuration would leave its spans in the log.

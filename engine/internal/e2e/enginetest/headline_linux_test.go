@@ -25,8 +25,8 @@ import (
 
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/await"
-	"github.com/ringctl/ringctl/internal/testsize"
+	"github.com/ringctl/ringctl/internal/testing/await"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 	"github.com/ringctl/ringctl/tui"
 	"github.com/ringctl/ringctl/tui/viewmodel"
 )

@@ -19,11 +19,11 @@ import (
 
 	"github.com/ringctl/ringctl/cmd/ringctl/command"
 	"github.com/ringctl/ringctl/engine"
-	"github.com/ringctl/ringctl/engine/gossip"
-	"github.com/ringctl/ringctl/engine/kv/gossipkv"
-	"github.com/ringctl/ringctl/engine/partition"
-	"github.com/ringctl/ringctl/engine/ring"
-	"github.com/ringctl/ringctl/internal/testsize"
+	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/kv/gossipkv"
+	"github.com/ringctl/ringctl/internal/cluster/partition"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 // ringKeys are the keys into which the fuzz target writes.
@@ -143,7 +143,7 @@ var commandArgs = map[string]string{
 // commandLines returns the lines of commandArgs, and fails the test if a command is missing there.
 func commandLines(t *testing.T) []string {
 	t.Helper()
-	files, err := filepath.Glob("../../cmd/ringctl/command/testdata/help/*.txt")
+	files, err := filepath.Glob("../../../../cmd/ringctl/command/testdata/help/*.txt")
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no help files: %v", err)
 	}

@@ -12,8 +12,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kfake"
 
-	"github.com/ringctl/ringctl/engine/ringapi"
-	"github.com/ringctl/ringctl/internal/testsize"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 // kafka returns configuration for a span log in a Kafka cluster: that of RINGCTL_TEST_KAFKA if it is set, else a fake one.

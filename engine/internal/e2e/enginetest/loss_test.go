@@ -6,7 +6,7 @@ import (
 	"os"
 	"testing"
 
-	"github.com/ringctl/ringctl/internal/traceapi"
+	"github.com/ringctl/ringctl/internal/spans/traceapi"
 )
 
 // TestLossIsListedAndAccepted damages the last acknowledged export of a single process.

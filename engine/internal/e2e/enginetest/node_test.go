@@ -16,8 +16,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/await"
-	"github.com/ringctl/ringctl/internal/testbin"
+	"github.com/ringctl/ringctl/internal/testing/await"
+	"github.com/ringctl/ringctl/internal/testing/testbin"
 )
 
 func TestMain(m *testing.M) {

@@ -11,9 +11,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/partition"
-	"github.com/ringctl/ringctl/engine/ringapi"
-	"github.com/ringctl/ringctl/internal/testsize"
+	"github.com/ringctl/ringctl/internal/cluster/partition"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 // The first process of a cluster with replication factor 3 refuses spans, and /ready reports that until a second one joins.

@@ -12,8 +12,8 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/ring"
-	"github.com/ringctl/ringctl/internal/testsize"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 // sharded is a tenant that uses a part of the ingesters.

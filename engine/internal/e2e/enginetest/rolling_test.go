@@ -6,7 +6,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/ringctl/ringctl/internal/testsize"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 // TestRollingRestart restarts two replicas of each path in turn. No export may be

@@ -14,8 +14,8 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/security"
-	"github.com/ringctl/ringctl/internal/testsize"
+	"github.com/ringctl/ringctl/internal/support/security"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 // rotations counts the replacements of the certificates.

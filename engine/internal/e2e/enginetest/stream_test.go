@@ -14,8 +14,8 @@ import (
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/credentials/insecure"
 
-	"github.com/ringctl/ringctl/engine/frontend/tempopb"
-	"github.com/ringctl/ringctl/engine/security"
+	"github.com/ringctl/ringctl/engine/internal/read/frontend/tempopb"
+	"github.com/ringctl/ringctl/internal/support/security"
 )
 
 // Grafana sends streaming queries to the HTTP port, other clients to the gRPC port.

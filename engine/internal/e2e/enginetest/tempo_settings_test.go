@@ -15,7 +15,7 @@ import (
 
 	"github.com/klauspost/compress/snappy"
 
-	"github.com/ringctl/ringctl/engine/frontend/tempopb"
+	"github.com/ringctl/ringctl/engine/internal/read/frontend/tempopb"
 )
 
 // TestTempoSettingsTakeEffect follows settings with Tempo's names from the file to the responses.

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/internal/program/assembly"
-	"github.com/ringctl/ringctl/engine/internal/program/cli"
+	"github.com/ringctl/ringctl/engine/internal/app/assembly"
+	"github.com/ringctl/ringctl/engine/internal/app/cli"
 )
 
 // The exit codes of tempod backup and tempod restore.

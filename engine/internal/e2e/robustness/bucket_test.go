@@ -14,8 +14,8 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/bucket"
-	"github.com/ringctl/ringctl/internal/clock"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
+	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
 // The conditions of object storage.

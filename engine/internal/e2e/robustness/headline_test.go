@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/block"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
 )
 
 // The headline of ringctl status must agree with what clients see, in both directions.

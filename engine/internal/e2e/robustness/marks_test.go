@@ -3,8 +3,8 @@ package robustness
 import (
 	"time"
 
-	"github.com/ringctl/ringctl/internal/traceapi"
-	"github.com/ringctl/ringctl/internal/traceclient"
+	"github.com/ringctl/ringctl/internal/spans/traceapi"
+	"github.com/ringctl/ringctl/internal/tracing/traceclient"
 )
 
 // administer calls the admin API of a query-frontend, and reports whether that has succeeded.

@@ -3,7 +3,7 @@ package robustness
 import (
 	"time"
 
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // The rules of the model.

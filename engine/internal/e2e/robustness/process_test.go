@@ -7,10 +7,10 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/bucket"
-	"github.com/ringctl/ringctl/engine/internal/program/assembly"
-	"github.com/ringctl/ringctl/engine/internal/program/config"
-	"github.com/ringctl/ringctl/internal/clock"
+	"github.com/ringctl/ringctl/engine/internal/app/assembly"
+	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
+	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
 // environment implements [assembly.Environment].

@@ -17,9 +17,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/client/internal/consultest"
-	"github.com/ringctl/ringctl/engine/ring"
-	"github.com/ringctl/ringctl/internal/await"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
+	"github.com/ringctl/ringctl/internal/testing/await"
+	"github.com/ringctl/ringctl/internal/testing/consultest"
 )
 
 // fault is the state of a process.

@@ -23,9 +23,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/gossip"
-	"github.com/ringctl/ringctl/engine/kv/gossipkv"
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/kv/gossipkv"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 const (

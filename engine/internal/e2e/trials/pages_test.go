@@ -11,9 +11,9 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/ringctl/ringctl/engine/ringadmin"
-	"github.com/ringctl/ringctl/engine/ringapi"
-	"github.com/ringctl/ringctl/internal/lease"
+	"github.com/ringctl/ringctl/engine/internal/admin/ringadmin"
+	"github.com/ringctl/ringctl/internal/cluster/lease"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
 // servePages lets a node describe itself in the way of its product, and returns its HTTP port.

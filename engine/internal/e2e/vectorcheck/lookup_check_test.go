@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // operation returns the ring operation for a name in the vectors.

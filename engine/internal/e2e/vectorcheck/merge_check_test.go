@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/partition"
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/partition"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // mergeCase is a case of merge_ring or merge_partition_ring; J is the JSON form

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/partition"
+	"github.com/ringctl/ringctl/internal/cluster/partition"
 )
 
 // partitionCase is a case of lookup_partition_ring.

@@ -1,7 +1,7 @@
 package processor
 
 import (
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // side is the client or the server end of a request.

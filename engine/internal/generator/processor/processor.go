@@ -13,8 +13,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/generator/registry"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/engine/internal/generator/registry"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // Processor derives metrics from the spans of one tenant.

@@ -15,11 +15,11 @@ import (
 	"github.com/rogpeppe/go-internal/txtar"
 	"go.yaml.in/yaml/v3"
 
-	"github.com/ringctl/ringctl/engine/generator"
-	"github.com/ringctl/ringctl/engine/generator/processor"
-	"github.com/ringctl/ringctl/engine/generator/registry"
-	"github.com/ringctl/ringctl/engine/tenant"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/engine/internal/generator"
+	"github.com/ringctl/ringctl/engine/internal/generator/processor"
+	"github.com/ringctl/ringctl/engine/internal/generator/registry"
+	"github.com/ringctl/ringctl/internal/spans/tenant"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 var rewrite = flag.Bool("rewrite", false, "write the metrics that the processors make into testdata")

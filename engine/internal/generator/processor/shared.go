@@ -3,7 +3,7 @@ package processor
 import (
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // In Zipkin, a server span may have the ID and the parent of its client span, and several servers may share one

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/generator/registry"
-	"github.com/ringctl/ringctl/engine/tenant"
+	"github.com/ringctl/ringctl/engine/internal/generator/registry"
+	"github.com/ringctl/ringctl/internal/spans/tenant"
 )
 
 // Subprocessors selects the metrics of a processor.

@@ -3,7 +3,7 @@ package processor
 import (
 	"hash/maphash"
 
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // waitlist holds endpoints by key, each in one of a few queues. Most spans pass through it, and hundreds of thousands

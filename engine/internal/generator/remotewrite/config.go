@@ -11,7 +11,7 @@ import (
 	"github.com/prometheus/common/config"
 	"github.com/prometheus/prometheus/model/relabel"
 
-	"github.com/ringctl/ringctl/engine/tenant"
+	"github.com/ringctl/ringctl/internal/spans/tenant"
 )
 
 // EndpointConfig names a receiver of samples. Keys are those of remote_write in a Prometheus configuration.

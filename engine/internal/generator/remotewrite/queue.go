@@ -14,7 +14,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/durable"
+	"github.com/ringctl/ringctl/internal/support/durable"
 )
 
 // queue keeps the requests of collections on disk until they are sent: one file per collection, named by its number.

@@ -17,7 +17,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil"
 	dto "github.com/prometheus/client_model/go"
 
-	"github.com/ringctl/ringctl/engine/tenant"
+	"github.com/ringctl/ringctl/internal/spans/tenant"
 )
 
 // manySeries returns collection n with a number of series.

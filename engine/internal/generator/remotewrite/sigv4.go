@@ -16,7 +16,7 @@ import (
 	v4 "github.com/aws/aws-sdk-go-v2/aws/signer/v4"
 	"github.com/prometheus/common/config"
 
-	"github.com/ringctl/ringctl/engine/internal/support/awsauth"
+	"github.com/ringctl/ringctl/internal/support/awsauth"
 )
 
 // SigV4Config selects credentials of AWS. The AWS SDK finds what is not set.

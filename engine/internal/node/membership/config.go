@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // Config configures an [Instance]. Start from [DefaultConfig].

@@ -8,8 +8,8 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/ringctl/ringctl/engine/durable"
-	"github.com/ringctl/ringctl/engine/partition"
+	"github.com/ringctl/ringctl/internal/cluster/partition"
+	"github.com/ringctl/ringctl/internal/support/durable"
 )
 
 // ErrNotInactive refuses to prepare the downscale of a partition that accepts writes.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // choiceWindow is the time for which a new instance corrects its tokens when it learns of instances that it did not see.

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/partition"
+	"github.com/ringctl/ringctl/internal/cluster/partition"
 )
 
 // TestOwnersTellWhatOthersChange checks that an owner logs once when another process makes its partition

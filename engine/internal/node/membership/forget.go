@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // forgetSilent removes the instances whose last heartbeat is older than the configured number of timeouts.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // phase is the position of an instance in its lifecycle. It determines the state in the ring.

@@ -15,10 +15,10 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/kv"
-	"github.com/ringctl/ringctl/engine/kv/memkv"
-	"github.com/ringctl/ringctl/engine/partition"
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/kv"
+	"github.com/ringctl/ringctl/internal/cluster/kv/memkv"
+	"github.com/ringctl/ringctl/internal/cluster/partition"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // flakyStore fails every call while it is down. It also drops the writes of a crashed instance.

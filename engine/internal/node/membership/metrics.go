@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/ringctl/ringctl/engine/metric"
-	"github.com/ringctl/ringctl/engine/naming"
-	"github.com/ringctl/ringctl/engine/partition"
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/partition"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
+	"github.com/ringctl/ringctl/internal/support/metric"
+	"github.com/ringctl/ringctl/internal/support/naming"
 )
 
 // register registers collectors; reg may be nil.

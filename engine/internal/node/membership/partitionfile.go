@@ -7,8 +7,8 @@ import (
 	"os"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/durable"
-	"github.com/ringctl/ringctl/engine/partition"
+	"github.com/ringctl/ringctl/internal/cluster/partition"
+	"github.com/ringctl/ringctl/internal/support/durable"
 )
 
 // savedPartition holds the state and the lock of a partition. A ring in gossip is lost when all processes stop, so each

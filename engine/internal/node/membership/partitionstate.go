@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/partition"
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/partition"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // partitionState is the state of a partition's owner between two writes. It is a value, like instanceState.

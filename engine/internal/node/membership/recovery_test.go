@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 func newMachine(id string, file []uint32) instanceState {

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // gossipNode models a node of a gossip store: a merged value with tombstones, and a clock that may be wrong.

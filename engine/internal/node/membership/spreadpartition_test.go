@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/partition"
+	"github.com/ringctl/ringctl/internal/cluster/partition"
 )
 
 // partitionNode models a node of a gossip store for partition rings.

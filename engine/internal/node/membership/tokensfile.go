@@ -9,8 +9,8 @@ import (
 	"os"
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/durable"
 	"github.com/ringctl/ringctl/engine/internal/support/checksum"
+	"github.com/ringctl/ringctl/internal/support/durable"
 )
 
 // tokensFileJSON is the content of the tokens file, which dskit uses as well: {"tokens":[1,2,3]}.

@@ -7,8 +7,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/ringctl/ringctl/engine/kv"
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/kv"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // Watcher watches an instance ring and publishes immutable snapshots.

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/partition"
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/partition"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // Instances is the [Kind] of instance rings. Heartbeats bring each running instance into the secondary store.

@@ -8,11 +8,11 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/kv"
-	"github.com/ringctl/ringctl/engine/kv/memkv"
-	"github.com/ringctl/ringctl/engine/membership"
-	"github.com/ringctl/ringctl/engine/partition"
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/engine/internal/node/membership"
+	"github.com/ringctl/ringctl/internal/cluster/kv"
+	"github.com/ringctl/ringctl/internal/cluster/kv/memkv"
+	"github.com/ringctl/ringctl/internal/cluster/partition"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 const key = "ring"

@@ -3,7 +3,7 @@ package peer
 import (
 	"context"
 
-	"github.com/ringctl/ringctl/engine/peer/peerpb"
+	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
 )
 
 // Flush makes the process at addr upload recent spans. Not for use outside this module.

@@ -1,8 +1,8 @@
 package peer
 
 import (
-	"github.com/ringctl/ringctl/engine/gap"
-	"github.com/ringctl/ringctl/engine/peer/peerpb"
+	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
+	"github.com/ringctl/ringctl/engine/internal/support/gap"
 )
 
 // encodeGaps returns the codes and causes of texts, which are sent apart so that older nodes can read them.

@@ -1,8 +1,8 @@
 package peer
 
 import (
-	"github.com/ringctl/ringctl/engine/peer/peerpb"
-	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
+	"github.com/ringctl/ringctl/engine/internal/query"
 )
 
 func encodeLateCheck(c *query.LateCheck) *peerpb.LateCheck {

@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/peer/peerpb"
-	"github.com/ringctl/ringctl/internal/clock"
+	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
+	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
 // Merge makes the backend worker at addr run a merge. That can take many minutes, so only the keepalive of the

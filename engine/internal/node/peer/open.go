@@ -3,9 +3,9 @@ package peer
 import (
 	"cmp"
 
-	"github.com/ringctl/ringctl/engine/peer/peerpb"
-	"github.com/ringctl/ringctl/engine/query"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
+	"github.com/ringctl/ringctl/engine/internal/query"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 func encodeOpenCheck(c *query.OpenCheck) *peerpb.OpenCheck {

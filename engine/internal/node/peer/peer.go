@@ -27,12 +27,12 @@ import (
 	"google.golang.org/grpc/keepalive"
 	"google.golang.org/grpc/status"
 
-	"github.com/ringctl/ringctl/engine/internal/transport/compression"
-	"github.com/ringctl/ringctl/engine/internal/transport/traffic"
-	"github.com/ringctl/ringctl/engine/panics"
-	"github.com/ringctl/ringctl/engine/peer/peerpb"
-	"github.com/ringctl/ringctl/engine/query"
-	"github.com/ringctl/ringctl/engine/query/budget"
+	"github.com/ringctl/ringctl/engine/internal/node/compression"
+	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
+	"github.com/ringctl/ringctl/engine/internal/query"
+	"github.com/ringctl/ringctl/engine/internal/support/budget"
+	"github.com/ringctl/ringctl/internal/cluster/traffic"
+	"github.com/ringctl/ringctl/internal/support/panics"
 )
 
 // Replica is a component that holds recent spans.

@@ -3,8 +3,8 @@ package peer
 import (
 	"context"
 
-	"github.com/ringctl/ringctl/engine/peer/peerpb"
-	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
+	"github.com/ringctl/ringctl/engine/internal/query"
 )
 
 type placementKey struct{}

@@ -10,7 +10,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // Reason names the limit for which a replica refused a trace. It is the label of tempo_discarded_spans_total.

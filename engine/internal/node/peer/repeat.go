@@ -9,7 +9,7 @@ import (
 	grpcpeer "google.golang.org/grpc/peer"
 	"google.golang.org/grpc/status"
 
-	"github.com/ringctl/ringctl/engine/peer/peerpb"
+	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
 )
 
 // A node may close a connection while the network drops its packets, and a firewall may forget an idle one. The caller

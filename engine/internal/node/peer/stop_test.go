@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/engine/internal/query"
 )
 
 func TestAStoppedClientOpensNoConnection(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 
 	"google.golang.org/grpc/codes"
 
-	"github.com/ringctl/ringctl/internal/clock"
+	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
 // It takes seconds to be sure that a node is silent. A caller that has an alternative need not be sure, so it can ask

@@ -3,8 +3,8 @@ package peer
 import (
 	"fmt"
 
-	"github.com/ringctl/ringctl/engine/peer/peerpb"
-	"github.com/ringctl/ringctl/engine/query/metrics"
+	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
+	"github.com/ringctl/ringctl/engine/internal/query/metrics"
 )
 
 func encodeTallies(tallies []*metrics.Tally) (out []*peerpb.Tally) {

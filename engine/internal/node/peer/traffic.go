@@ -13,8 +13,8 @@ import (
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/ringctl/ringctl/engine/internal/transport/traffic"
-	"github.com/ringctl/ringctl/engine/peer/peerpb"
+	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
+	"github.com/ringctl/ringctl/internal/cluster/traffic"
 )
 
 // zoneKey is the trailer in which a node names its zone. Earlier releases send none.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/ringctl/ringctl/engine/internal/transport/traffic"
+	"github.com/ringctl/ringctl/internal/cluster/traffic"
 )
 
 // countedBytes returns the series of the metric that are not 0, by their labels.

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/secret"
-	"github.com/ringctl/ringctl/engine/security"
+	"github.com/ringctl/ringctl/internal/support/secret"
+	"github.com/ringctl/ringctl/internal/support/security"
 )
 
 // The roles of caches, with Tempo's names.

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/internal/domain/recall"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/engine/internal/columnar/recall"
 )
 
 // A long range has more trace ids than a cache holds, and with replicas or late spans nearly as many shared traces.

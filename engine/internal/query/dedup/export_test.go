@@ -3,7 +3,7 @@ package dedup
 import (
 	"context"
 
-	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
 )
 
 // SizeJoined is the estimated memory of a span of a joined segment.

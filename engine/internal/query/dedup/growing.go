@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
 )
 
 // No cache keeps the copies in a group with a segment that still grows. Each query would compare all trace ids again,

@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/internal/domain/groupset"
-	"github.com/ringctl/ringctl/engine/internal/domain/readplan"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/engine/internal/columnar/groupset"
+	"github.com/ringctl/ringctl/engine/internal/columnar/readplan"
 )
 
 // joinedTable holds the resources or scopes that the rows of a joined segment refer to.

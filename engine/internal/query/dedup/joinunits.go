@@ -5,8 +5,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/query/eval"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/engine/internal/query/eval"
 )
 
 // maxJoinedParts is the approximate number of segments of a joined unit. The unit reads them column

@@ -7,8 +7,8 @@ import (
 	"math"
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // IDRange contains the trace ids from First to Last, both included.

@@ -6,7 +6,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
 )
 
 // blockSegment is a row group of a block. No two row groups of one block share a trace.

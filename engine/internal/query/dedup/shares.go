@@ -5,8 +5,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/query/budget"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/engine/internal/support/budget"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // Finding the traces that lie in several segments holds the ids of all traces, so its memory grows with the time range.

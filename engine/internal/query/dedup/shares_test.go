@@ -3,7 +3,7 @@ package dedup
 import (
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 func TestEachIDIsInOneShare(t *testing.T) {

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/query/internal/planner"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/engine/internal/query/internal/planner"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // Use is the way in which a request uses a source. A request that needs whole traces must evaluate every trace in exactly one

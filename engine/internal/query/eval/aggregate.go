@@ -1,7 +1,7 @@
 package eval
 
 import (
-	"github.com/ringctl/ringctl/engine/traceql"
+	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
 
 // scalarStage keeps the spansets for which a comparison of scalars is true.

@@ -3,7 +3,7 @@ package eval
 import (
 	"encoding/binary"
 
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // SizeAttribute is the estimated memory of an attribute without its text.

@@ -3,8 +3,8 @@ package eval
 import (
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/traceql"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
 
 // InBatches calls f with ascending parts of within, such that the values of the attributes in each part take a few

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"weak"
 
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/traceql"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
 
 // comparison is "attribute op literal" or a test for existence. It is evaluated on columns and dictionaries.

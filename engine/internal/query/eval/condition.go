@@ -4,8 +4,8 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/traceql"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
 
 // Condition is a compiled filter expression that is evaluated on whole segments.

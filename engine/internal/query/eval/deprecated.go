@@ -1,8 +1,8 @@
 package eval
 
 import (
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/traceql"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
 
 // Fingerprints sets dst[i] to the [Fingerprint] of an attribute in rows[i], or to 0 if the row has no value. rows

@@ -1,8 +1,8 @@
 package eval
 
 import (
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/query/budget"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/engine/internal/support/budget"
 )
 
 // CachedSegment is its segment.

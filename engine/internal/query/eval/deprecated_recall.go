@@ -1,6 +1,6 @@
 package eval
 
-import "github.com/ringctl/ringctl/engine/internal/domain/recall"
+import "github.com/ringctl/ringctl/engine/internal/columnar/recall"
 
 const untyped recall.Kind[any] = "any"
 

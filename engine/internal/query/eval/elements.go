@@ -3,8 +3,8 @@ package eval
 import (
 	"context"
 
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/traceql"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
 
 // ElementChooser chooses the element of a list that a result shows, because Tempo's clients expect one value per

@@ -3,8 +3,8 @@ package eval
 import (
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/traceql"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
 
 // nestedSet holds the nested-set numbers of all rows as 32-bit two's complement.

@@ -1,9 +1,9 @@
 package eval
 
 import (
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/internal/domain/recall"
-	"github.com/ringctl/ringctl/engine/traceql"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/engine/internal/columnar/recall"
+	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
 
 // recalled caches the matching rows of a condition in immutable segments. Users repeat conditions: they

@@ -3,7 +3,7 @@ package eval
 import (
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
 )
 
 // Roots holds the first roots and the times of some traces of a segment, which other segments decide. It is immutable.

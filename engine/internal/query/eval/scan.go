@@ -6,9 +6,9 @@ import (
 	"slices"
 	"weak"
 
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/query/budget"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/engine/internal/support/budget"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // Scan evaluates one query on one segment. It holds the rows that count and the columns read so far. Its memory is

@@ -3,7 +3,7 @@ package eval
 import (
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/query/budget"
+	"github.com/ringctl/ringctl/engine/internal/support/budget"
 )
 
 func TestRowsBeyondAUsualSegmentTakeRoom(t *testing.T) {

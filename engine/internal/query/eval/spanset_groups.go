@@ -3,8 +3,8 @@ package eval
 import (
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/traceql"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
 
 // [Scan.inRounds] passes over the segment once for each group of its longest trace, which may have thousands. Filters

@@ -1,8 +1,8 @@
 package eval
 
 import (
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/traceql"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
 
 // ServiceScope returns the scope of the cheapest table that has the service.name of resources.

@@ -1,6 +1,6 @@
 package eval
 
-import "github.com/ringctl/ringctl/engine/columnar"
+import "github.com/ringctl/ringctl/engine/internal/columnar"
 
 // TraceSummaries holds the start, the end and the root of traces, either from stored columns or computed from the
 // spans.

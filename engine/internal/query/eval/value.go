@@ -6,8 +6,8 @@ import (
 	"math"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/trace"
-	"github.com/ringctl/ringctl/engine/traceql"
+	"github.com/ringctl/ringctl/internal/spans/trace"
+	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
 
 // Value is the value of an expression for one span. The zero value is nil: the attribute is missing, or the operands do

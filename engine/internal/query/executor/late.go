@@ -7,9 +7,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/query"
-	"github.com/ringctl/ringctl/engine/query/dedup"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/engine/internal/query"
+	"github.com/ringctl/ringctl/engine/internal/query/dedup"
 )
 
 // LateInRecentData returns [query.Response.Late] for the recent data of a replica. It reads nothing of a segment whose

@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 
-	"github.com/ringctl/ringctl/engine/query"
-	"github.com/ringctl/ringctl/engine/query/budget"
+	"github.com/ringctl/ringctl/engine/internal/query"
+	"github.com/ringctl/ringctl/engine/internal/support/budget"
 )
 
 // Each thread holds the columns and groups of its unit, up to tens of megabytes. Queries that fit their memory on two

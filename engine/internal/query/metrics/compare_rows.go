@@ -1,6 +1,6 @@
 package metrics
 
-import "github.com/ringctl/ringctl/engine/columnar"
+import "github.com/ringctl/ringctl/engine/internal/columnar"
 
 // comparedRow is a row of an extract in the current query.
 type comparedRow struct {

@@ -7,8 +7,8 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
-	"github.com/ringctl/ringctl/engine/query/dedup"
-	"github.com/ringctl/ringctl/engine/query/eval"
+	"github.com/ringctl/ringctl/engine/internal/query/dedup"
+	"github.com/ringctl/ringctl/engine/internal/query/eval"
 )
 
 // From manyUnits on, a unit contributes at most fewExemplars. Together they still have ten times what a result shows,

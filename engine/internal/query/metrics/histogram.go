@@ -7,7 +7,7 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/ringctl/ringctl/engine/query/eval"
+	"github.com/ringctl/ringctl/engine/internal/query/eval"
 )
 
 // sizeBucket is the estimated memory of a bucket.

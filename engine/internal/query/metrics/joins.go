@@ -1,8 +1,8 @@
 package metrics
 
 import (
-	"github.com/ringctl/ringctl/engine/query/internal/planner"
-	"github.com/ringctl/ringctl/engine/traceql"
+	"github.com/ringctl/ringctl/engine/internal/query/internal/planner"
+	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
 
 // JoinsSpans reports whether a query, with or without a metrics function, gives other results for the parts of a trace

@@ -5,7 +5,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/query/eval"
+	"github.com/ringctl/ringctl/engine/internal/query/eval"
 )
 
 // Recount completes the merged result of a request with [Request.Tally]. If the result has tallies,

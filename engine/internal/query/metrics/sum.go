@@ -4,9 +4,9 @@ import (
 	"context"
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/gap"
-	"github.com/ringctl/ringctl/engine/query/budget"
-	"github.com/ringctl/ringctl/engine/query/dedup"
+	"github.com/ringctl/ringctl/engine/internal/query/dedup"
+	"github.com/ringctl/ringctl/engine/internal/support/budget"
+	"github.com/ringctl/ringctl/engine/internal/support/gap"
 )
 
 // Sum evaluates the units of a query and merges their results. It gives the result of [Plan.Run] and [Result.Merge],

@@ -5,9 +5,9 @@ import (
 	"encoding/binary"
 	"math"
 
-	"github.com/ringctl/ringctl/engine/internal/domain/summary"
-	"github.com/ringctl/ringctl/engine/query/eval"
-	"github.com/ringctl/ringctl/engine/traceql"
+	"github.com/ringctl/ringctl/engine/internal/query/eval"
+	"github.com/ringctl/ringctl/engine/internal/query/summary"
+	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
 
 // summaryCollector is a collector whose rows are the series of a summary.

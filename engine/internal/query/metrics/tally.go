@@ -6,7 +6,7 @@ import (
 	"math/bits"
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/query/eval"
+	"github.com/ringctl/ringctl/engine/internal/query/eval"
 )
 
 // compare() cannot keep a series for each value of an attribute such as user.id, and no unit knows

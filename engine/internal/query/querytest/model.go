@@ -7,7 +7,7 @@ import (
 	"reflect"
 	"sort"
 
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // A simple model of the data: spans are structs, attributes are maps.

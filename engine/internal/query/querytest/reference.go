@@ -6,7 +6,7 @@ import (
 	"sort"
 	"strings"
 
-	"github.com/ringctl/ringctl/engine/traceql"
+	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
 
 // Reference evaluates queries in the simplest way: it visits every span of every trace.

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/traceql"
+	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
 
 // nestedScope returns the scope of a field of events or links, or of arithmetic with one, and ScopeNone for anything

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/ringctl/ringctl/engine/traceql"
+	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
 
 // matching returns the spans that a search finds; nil matches all.

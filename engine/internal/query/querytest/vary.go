@@ -4,8 +4,8 @@ import (
 	"context"
 	"math/rand"
 
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // Vary returns a segment with the rows of another in random order and its columns in other encodings: dense or sparse,

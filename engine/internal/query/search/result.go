@@ -6,10 +6,10 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/ringctl/ringctl/engine/gap"
-	"github.com/ringctl/ringctl/engine/query/dedup"
-	"github.com/ringctl/ringctl/engine/query/eval"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/engine/internal/query/dedup"
+	"github.com/ringctl/ringctl/engine/internal/query/eval"
+	"github.com/ringctl/ringctl/engine/internal/support/gap"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // Estimated memory without text.

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // These bound the memory of a counter, whatever the number of its spans.

@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // seriesKey holds the values that all spans of a series share.

@@ -3,7 +3,7 @@ package tags
 import (
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/traceql"
+	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
 
 func FuzzLenient(f *testing.F) {

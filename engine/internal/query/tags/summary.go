@@ -5,7 +5,7 @@ import (
 	"context"
 	"math"
 
-	"github.com/ringctl/ringctl/engine/internal/domain/summary"
+	"github.com/ringctl/ringctl/engine/internal/query/summary"
 )
 
 // SummaryNeeds returns what the request asks of summaries, or nil if they cannot answer it.

@@ -3,8 +3,8 @@ package tags
 import (
 	"context"
 
-	"github.com/ringctl/ringctl/engine/query/dedup"
-	"github.com/ringctl/ringctl/engine/traceql"
+	"github.com/ringctl/ringctl/engine/internal/query/dedup"
+	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
 
 // Traces selects the traces that one place evaluates of a request that needs them whole; see [dedup.Options].

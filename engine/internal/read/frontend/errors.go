@@ -10,7 +10,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"github.com/ringctl/ringctl/engine/peer"
+	"github.com/ringctl/ringctl/engine/internal/node/peer"
 )
 
 // clientError is an error in the request of the client.

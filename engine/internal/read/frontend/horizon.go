@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/gap"
+	"github.com/ringctl/ringctl/engine/internal/support/gap"
 )
 
 // completionRange limits the tag lookups of Grafana's editor that have no time range.

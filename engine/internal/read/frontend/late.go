@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/gap"
-	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/engine/internal/query"
+	"github.com/ringctl/ringctl/engine/internal/support/gap"
 )
 
 // errLate ends a plan in which another job may count late spans of the replicas again; see [query.LateCheck]. The first

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/traceql"
+	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
 
 // tag is a condition of a search without TraceQL.

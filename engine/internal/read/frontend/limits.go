@@ -3,8 +3,8 @@ package frontend
 import (
 	"time"
 
-	"github.com/ringctl/ringctl/engine/query"
-	"github.com/ringctl/ringctl/engine/tenant"
+	"github.com/ringctl/ringctl/engine/internal/query"
+	"github.com/ringctl/ringctl/internal/spans/tenant"
 )
 
 // rangeLimit bounds a time range. key names the setting in error messages.

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/ringctl/ringctl/engine/internal/components/tracepart"
+	"github.com/ringctl/ringctl/engine/internal/read/tracepart"
 )
 
 // tracePart selects the part of a trace that a lookup returns. The zero value selects all.

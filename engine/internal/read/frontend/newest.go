@@ -5,7 +5,7 @@ import (
 	"math"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/engine/internal/query"
 )
 
 // Most searches find enough traces in the newest blocks, and need not search the others; see docs/decisions/0011.

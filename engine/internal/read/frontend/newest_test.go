@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/query"
-	"github.com/ringctl/ringctl/engine/query/search"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/engine/internal/query"
+	"github.com/ringctl/ringctl/engine/internal/query/search"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // blockPerMinute lists 100 blocks that end at a time.

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/trace"
-	"github.com/ringctl/ringctl/engine/traceql"
+	"github.com/ringctl/ringctl/internal/spans/trace"
+	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
 
 // typeOutline is requested by AI assistants. Its format is compact and may change.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/gap"
+	"github.com/ringctl/ringctl/engine/internal/support/gap"
 )
 
 // errOverdue ends a plan whose list of blocks has become too old, so that the query starts again with a new list.

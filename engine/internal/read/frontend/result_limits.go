@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"math"
 
-	"github.com/ringctl/ringctl/engine/query/metrics"
+	"github.com/ringctl/ringctl/engine/internal/query/metrics"
 )
 
 // ResultLimits bounds the parts of results.

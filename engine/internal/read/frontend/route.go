@@ -11,9 +11,9 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"github.com/ringctl/ringctl/engine/internal/domain/rendezvous"
-	"github.com/ringctl/ringctl/engine/peer"
-	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/engine/internal/node/peer"
+	"github.com/ringctl/ringctl/engine/internal/node/rendezvous"
+	"github.com/ringctl/ringctl/engine/internal/query"
 )
 
 // A block belongs to one querier, whose caches then have it. If jobs share the blocks by trace id,

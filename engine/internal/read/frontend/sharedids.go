@@ -6,8 +6,8 @@ import (
 	"math"
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // separateSharedIDs gives each server span that has the ID of a client span (Zipkin) an ID of its own, as Tempo does,

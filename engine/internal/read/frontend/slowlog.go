@@ -4,8 +4,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/engine/internal/support/querycost"
-	"github.com/ringctl/ringctl/engine/query"
 )
 
 // maxLogged bounds the text of a query in the log.

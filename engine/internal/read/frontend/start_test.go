@@ -6,7 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/engine/internal/query"
 )
 
 func TestRequestWaitsUntilTheQueriersAreKnown(t *testing.T) {

@@ -16,11 +16,11 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/ringctl/ringctl/engine/frontend/tempopb"
-	"github.com/ringctl/ringctl/engine/query"
-	"github.com/ringctl/ringctl/engine/query/metrics"
-	"github.com/ringctl/ringctl/engine/query/querytest"
-	"github.com/ringctl/ringctl/engine/query/search"
+	"github.com/ringctl/ringctl/engine/internal/query"
+	"github.com/ringctl/ringctl/engine/internal/query/metrics"
+	"github.com/ringctl/ringctl/engine/internal/query/querytest"
+	"github.com/ringctl/ringctl/engine/internal/query/search"
+	"github.com/ringctl/ringctl/engine/internal/read/frontend/tempopb"
 )
 
 func streamingClient(t *testing.T, f *Frontend) tempopb.StreamingQuerierClient {

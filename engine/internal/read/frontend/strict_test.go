@@ -13,8 +13,8 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"github.com/ringctl/ringctl/engine/frontend/tempopb"
-	"github.com/ringctl/ringctl/engine/query/querytest"
+	"github.com/ringctl/ringctl/engine/internal/query/querytest"
+	"github.com/ringctl/ringctl/engine/internal/read/frontend/tempopb"
 )
 
 // TestStrictClients decodes the responses of every endpoint as Grafana's data source and Tempo's clients do: fields they

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/engine/internal/query"
 )
 
 // tempoParameters lists what Tempo 3.0.3 reads from the URL on each of its query routes. An entry such as a=1&b=2 is

@@ -3,7 +3,7 @@ package querier
 import (
 	"time"
 
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // Available returns the addresses of the queriers that can run jobs. If none is healthy, it returns those that are only late

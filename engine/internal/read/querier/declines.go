@@ -7,8 +7,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/query/dedup"
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/engine/internal/query/dedup"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // A replica that has just become an owner of some tokens lacks their earlier spans. If the request allows that, the

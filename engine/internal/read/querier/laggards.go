@@ -9,7 +9,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/engine/internal/query"
 )
 
 // A replica lags in a query if it takes longer than lagFrom, and lagFactor times as long as is usual among the replicas

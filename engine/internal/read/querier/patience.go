@@ -8,7 +8,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"github.com/ringctl/ringctl/engine/peer"
+	"github.com/ringctl/ringctl/engine/internal/node/peer"
 )
 
 // A replica that takes long may be stuck, or the query may be heavy. Leaving the replica out helps in the first case

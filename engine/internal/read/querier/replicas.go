@@ -13,11 +13,11 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"github.com/ringctl/ringctl/engine/gap"
-	"github.com/ringctl/ringctl/engine/peer"
-	"github.com/ringctl/ringctl/engine/query"
-	"github.com/ringctl/ringctl/internal/backoff"
-	"github.com/ringctl/ringctl/internal/clock"
+	"github.com/ringctl/ringctl/engine/internal/node/peer"
+	"github.com/ringctl/ringctl/engine/internal/query"
+	"github.com/ringctl/ringctl/engine/internal/support/gap"
+	"github.com/ringctl/ringctl/internal/support/backoff"
+	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
 // changeWait bounds the time in which a query waits for a change of the rings to reach this process and the replicas.

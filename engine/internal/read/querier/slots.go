@@ -6,8 +6,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/peer"
-	"github.com/ringctl/ringctl/engine/query/budget"
+	"github.com/ringctl/ringctl/engine/internal/node/peer"
+	"github.com/ringctl/ringctl/engine/internal/support/budget"
 )
 
 // slots bounds the jobs that run at once. Waiting tenants take turns, so that one with many jobs does not delay the others.

@@ -10,8 +10,8 @@ import (
 	"math"
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/trace"
-	"github.com/ringctl/ringctl/engine/traceql"
+	"github.com/ringctl/ringctl/internal/spans/trace"
+	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
 
 // operation identifies the spans of different traces that can be paired.

@@ -5,11 +5,11 @@ package tracepart
 import (
 	"context"
 
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/query/eval"
-	"github.com/ringctl/ringctl/engine/recent"
-	"github.com/ringctl/ringctl/engine/trace"
-	"github.com/ringctl/ringctl/engine/traceql"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/engine/internal/query/eval"
+	"github.com/ringctl/ringctl/engine/internal/storage/recent"
+	"github.com/ringctl/ringctl/internal/spans/trace"
+	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
 
 // All is the depth that has no limit.

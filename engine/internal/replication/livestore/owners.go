@@ -4,8 +4,8 @@ import (
 	"hash/crc32"
 	"sync"
 
-	"github.com/ringctl/ringctl/engine/partition"
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/partition"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // Owners presents the owners of a partition as a ring in which each of them holds every token. Safe for concurrent use.

@@ -10,8 +10,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"github.com/ringctl/ringctl/engine/recent"
-	"github.com/ringctl/ringctl/engine/spanlog"
+	"github.com/ringctl/ringctl/engine/internal/storage/recent"
+	"github.com/ringctl/ringctl/internal/cluster/spanlog"
 )
 
 var errTooFewPartitions = errors.New("the topic has no partition 1")

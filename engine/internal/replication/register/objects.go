@@ -11,10 +11,10 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/bucket"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/engine/internal/support/checksum"
-	"github.com/ringctl/ringctl/engine/ringapi"
-	"github.com/ringctl/ringctl/internal/holders"
+	"github.com/ringctl/ringctl/internal/cluster/holders"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
 // Prefix precedes the names of the records in the bucket.

@@ -4,7 +4,7 @@ import (
 	"maps"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // An instance that restarts leaves the ring or becomes LEAVING, and its neighbours own its tokens for a few seconds.

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/peer/peerpb"
+	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
 )
 
 // This file has the decisions of the core about surveys. An exchange starts an agreement with another replica

@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/peer/peerpb"
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 func TestASurveyCoversBlocksOnlyUnderAnEarlierAgreement(t *testing.T) {

@@ -7,10 +7,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/recent"
-	"github.com/ringctl/ringctl/engine/ring"
-	"github.com/ringctl/ringctl/engine/trace"
-	"github.com/ringctl/ringctl/internal/testsize"
+	"github.com/ringctl/ringctl/engine/internal/storage/recent"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
+	"github.com/ringctl/ringctl/internal/spans/trace"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 // slowPush is a span that replica b has stored but not yet counted in its digests. Replica a never got it.

@@ -3,8 +3,8 @@ package replica
 import (
 	"time"
 
-	"github.com/ringctl/ringctl/engine/peer/peerpb"
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // checkpoint records that this replica has once had all spans of a peer.

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // A survey can pay the debt of a link while a backfill copies the spans of one tenant and has queued another.

@@ -6,11 +6,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/recent"
-	"github.com/ringctl/ringctl/engine/ring"
-	"github.com/ringctl/ringctl/engine/trace"
-	"github.com/ringctl/ringctl/engine/wal"
-	"github.com/ringctl/ringctl/engine/wal/waltest"
+	"github.com/ringctl/ringctl/engine/internal/storage/recent"
+	"github.com/ringctl/ringctl/engine/internal/storage/wal"
+	"github.com/ringctl/ringctl/engine/internal/storage/wal/waltest"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // BenchmarkDigest adds exports of 500 spans in traces of 5 to the digests of a ring of 30 instances. Compare it with

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/query"
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/engine/internal/query"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // The clock of a goes back, c leaves, and b fails. Only a comparison with b that began after c had left shows that

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/peer/peerpb"
-	"github.com/ringctl/ringctl/engine/recent"
-	"github.com/ringctl/ringctl/internal/clock"
+	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
+	"github.com/ringctl/ringctl/engine/internal/storage/recent"
+	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
 // longCopy is the time after which a copy is not expected to end soon. Few spans can take long too, if they are large

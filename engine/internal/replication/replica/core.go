@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/recent"
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/engine/internal/storage/recent"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // core holds what a replica knows of the others, and decides from it. It has no lock, clock or call:

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/query"
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/engine/internal/query"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // Every replica uploads its own copy of a span, so most spans of recent blocks are copies. A query that read them all

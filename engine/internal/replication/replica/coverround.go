@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/peer"
-	"github.com/ringctl/ringctl/internal/clock"
+	"github.com/ringctl/ringctl/engine/internal/node/peer"
+	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
 // A replica learns that it covers the block of another one during a confirmation, and only in the first minutes of that

@@ -9,8 +9,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/peer/peerpb"
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // departure is an instance that has left the ring without a drain, so that queries no longer read its recent spans.

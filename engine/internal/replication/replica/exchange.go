@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/peer/peerpb"
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // goal describes the result that an exchange must achieve.

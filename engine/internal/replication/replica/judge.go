@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/query/dedup"
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/engine/internal/query/dedup"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 var (

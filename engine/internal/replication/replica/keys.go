@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/recent"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/engine/internal/storage/recent"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // keyedSpans lists and finds spans by one kind of key.

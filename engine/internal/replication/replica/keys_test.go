@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // idKeysOnly hides the keys by content, like a replica of a release without them.

@@ -1,8 +1,8 @@
 package replica
 
 import (
-	"github.com/ringctl/ringctl/engine/recent"
-	"github.com/ringctl/ringctl/engine/tenant"
+	"github.com/ringctl/ringctl/engine/internal/storage/recent"
+	"github.com/ringctl/ringctl/internal/spans/tenant"
 )
 
 // Limits returns what a tenant may store at one of several replicas, where copies of them store each span.

@@ -3,7 +3,7 @@ package replica
 import (
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/tenant"
+	"github.com/ringctl/ringctl/internal/spans/tenant"
 )
 
 func TestLiveTraces(t *testing.T) {

@@ -3,7 +3,7 @@ package replica
 import (
 	"time"
 
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // link holds what this replica knows of the spans of another one, its peer.

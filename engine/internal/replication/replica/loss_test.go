@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/recent"
-	"github.com/ringctl/ringctl/engine/trace"
-	"github.com/ringctl/ringctl/internal/await"
+	"github.com/ringctl/ringctl/engine/internal/storage/recent"
+	"github.com/ringctl/ringctl/internal/spans/trace"
+	"github.com/ringctl/ringctl/internal/testing/await"
 )
 
 // damage gives a replica a store whose log has lost an export, which it had written at a time.

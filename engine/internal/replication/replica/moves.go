@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // moved reports whether keys went from an instance that stays in the ring to others, apart from those that a new instance

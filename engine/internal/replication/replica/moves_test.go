@@ -10,10 +10,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/peer/peerpb"
-	"github.com/ringctl/ringctl/engine/recent"
-	"github.com/ringctl/ringctl/engine/ring"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
+	"github.com/ringctl/ringctl/engine/internal/storage/recent"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // movingRing is three replicas with one copy of each span. They exchange spans only in [movingRing.exchange].

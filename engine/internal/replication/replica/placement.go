@@ -3,7 +3,7 @@ package replica
 import (
 	"sync"
 
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // Placement finds the replicas that hold the spans of a tenant. Safe for concurrent use.

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // progressPeriod is the time between two notes of the progress. After a crash, a replica compares the spans of so much

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/peer/peerpb"
-	"github.com/ringctl/ringctl/engine/query/dedup"
+	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
+	"github.com/ringctl/ringctl/engine/internal/query/dedup"
 )
 
 // A hanging replica may be a member of the survey, its coordinator, or the peer of an exchange.

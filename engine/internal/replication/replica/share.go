@@ -1,6 +1,6 @@
 package replica
 
-import "github.com/ringctl/ringctl/engine/ring"
+import "github.com/ringctl/ringctl/internal/cluster/ring"
 
 // share has the tokens that this replica owns under one placement.
 type share struct {

@@ -3,8 +3,8 @@ package replica
 import (
 	"fmt"
 
-	"github.com/ringctl/ringctl/engine/peer/peerpb"
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // Overrides is one version of the settings that place the spans of tenants. Its functions always return the same.

@@ -5,14 +5,14 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/gap"
-	"github.com/ringctl/ringctl/engine/query"
-	"github.com/ringctl/ringctl/engine/query/dedup"
-	"github.com/ringctl/ringctl/engine/query/executor"
-	"github.com/ringctl/ringctl/engine/query/search"
-	"github.com/ringctl/ringctl/engine/recent"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/engine/internal/query"
+	"github.com/ringctl/ringctl/engine/internal/query/dedup"
+	"github.com/ringctl/ringctl/engine/internal/query/executor"
+	"github.com/ringctl/ringctl/engine/internal/query/search"
+	"github.com/ringctl/ringctl/engine/internal/storage/recent"
+	"github.com/ringctl/ringctl/engine/internal/support/gap"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // evaluate runs a request over a snapshot of the recent spans, or does the step that its [query.Split] asks for.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // startPatience ends the wait for readiness if no spans are found or copied for so long. The cause is then not one

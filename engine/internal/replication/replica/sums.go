@@ -7,9 +7,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/peer/peerpb"
-	"github.com/ringctl/ringctl/engine/ring"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // This file has the part of a member in a survey. A member keeps one promise: each span that it holds, and that another

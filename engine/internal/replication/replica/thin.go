@@ -3,7 +3,7 @@ package replica
 import (
 	"time"
 
-	"github.com/ringctl/ringctl/engine/recent"
+	"github.com/ringctl/ringctl/engine/internal/storage/recent"
 )
 
 // thinSpans describes spans that were acknowledged under a weaker placement than the present one: with a lower

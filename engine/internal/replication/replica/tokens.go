@@ -7,8 +7,8 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/ringctl/ringctl/engine/query/dedup"
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/engine/internal/query/dedup"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // Sets of tokens are ranges in ascending order that do not touch.

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/engine/internal/query"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
 )
 
 // A replica leaves out covered blocks because a query reads its own copies of their spans. After the replica has

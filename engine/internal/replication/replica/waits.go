@@ -3,8 +3,8 @@ package replica
 import (
 	"time"
 
-	"github.com/ringctl/ringctl/engine/gap"
-	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/engine/internal/query"
+	"github.com/ringctl/ringctl/engine/internal/support/gap"
 )
 
 // Replicas of an earlier release let the spans of small tenants wait for their block, see [query.Waits]. Three rules

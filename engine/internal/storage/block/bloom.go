@@ -5,8 +5,8 @@ import (
 	"math"
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/block/parquet"
-	"github.com/ringctl/ringctl/engine/internal/storage/rangecache"
+	"github.com/ringctl/ringctl/engine/internal/bucket/rangecache"
+	"github.com/ringctl/ringctl/engine/internal/columnar/parquet"
 )
 
 // bloomBatch is the number of row groups whose bloom filters of a column are read with one request.

@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 
-	"github.com/ringctl/ringctl/engine/block/parquet"
-	"github.com/ringctl/ringctl/engine/bucket"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
+	"github.com/ringctl/ringctl/engine/internal/columnar/parquet"
 )
 
 // Check reads the files of the block from a bucket, past all caches, and compares the resources and each page with

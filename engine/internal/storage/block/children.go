@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ringctl/ringctl/engine/block/parquet"
+	"github.com/ringctl/ringctl/engine/internal/columnar/parquet"
 )
 
 // Traces Drilldown looks at root spans, and asks for every attribute. The largest ones, such as statements and prompts,

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
 )
 
 // Limits for attribute columns. However few values a column has, it costs about 250 bytes of metadata in each row

@@ -1,8 +1,8 @@
 package block
 
 import (
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // derivedColumns computes what follows from whole traces: nested sets and per-trace

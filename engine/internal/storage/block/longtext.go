@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/block/parquet"
-	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/engine/internal/columnar/parquet"
 )
 
 // A column can have hundreds of megabytes: earlier builds ended row groups only at a number of rows, and a trace is

@@ -8,8 +8,8 @@ import (
 	"math"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/block/parquet"
-	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/engine/internal/columnar/parquet"
 	"github.com/ringctl/ringctl/engine/internal/support/pause"
 )
 

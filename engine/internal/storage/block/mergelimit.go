@@ -3,7 +3,7 @@ package block
 import (
 	"fmt"
 
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // TraceSizeError reports that a merge would take more than MergeOptions.TraceMemory. A trace is merged at once,

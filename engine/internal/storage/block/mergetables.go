@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"context"
 
-	"github.com/ringctl/ringctl/engine/internal/domain/groupset"
+	"github.com/ringctl/ringctl/engine/internal/columnar/groupset"
 	"github.com/ringctl/ringctl/engine/internal/support/pause"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // tableMerger merges resources and scopes. Short-lived processes have a resource for each request, so it encodes new

@@ -3,7 +3,7 @@ package block
 import (
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
 )
 
 // MayShareSpans reports whether two blocks may both have a copy of a span. They cannot if either says so, or if their

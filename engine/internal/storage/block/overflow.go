@@ -1,9 +1,9 @@
 package block
 
 import (
-	"github.com/ringctl/ringctl/engine/block/parquet"
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/engine/internal/columnar/parquet"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // promoter moves values from overflow lists to the columns of their attributes.

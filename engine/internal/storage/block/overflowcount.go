@@ -3,8 +3,8 @@ package block
 import (
 	"iter"
 
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // overflowCounts counts the values in a growing overflow list by key and type. It works on the codes of the keys,

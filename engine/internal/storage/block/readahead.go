@@ -3,8 +3,8 @@ package block
 import (
 	"context"
 
-	"github.com/ringctl/ringctl/engine/internal/domain/readplan"
-	"github.com/ringctl/ringctl/engine/internal/storage/rangecache"
+	"github.com/ringctl/ringctl/engine/internal/bucket/rangecache"
+	"github.com/ringctl/ringctl/engine/internal/columnar/readplan"
 	"github.com/ringctl/ringctl/engine/internal/storage/readahead"
 )
 

@@ -1,6 +1,6 @@
 package block
 
-import "github.com/ringctl/ringctl/engine/block/parquet"
+import "github.com/ringctl/ringctl/engine/internal/columnar/parquet"
 
 // scratch is the memory of one read. It is pooled.
 type scratch struct {

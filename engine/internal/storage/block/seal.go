@@ -3,8 +3,8 @@ package block
 import (
 	"time"
 
-	"github.com/ringctl/ringctl/engine/block/parquet"
-	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/engine/internal/columnar/parquet"
 )
 
 // SealOptions identifies the block that Seal writes.

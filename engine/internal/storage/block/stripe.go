@@ -3,7 +3,7 @@ package block
 import (
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/block/parquet"
+	"github.com/ringctl/ringctl/engine/internal/columnar/parquet"
 )
 
 // stripe is a range of output rows, divided into row groups. Columns are encoded

@@ -4,8 +4,8 @@ import (
 	"context"
 	"weak"
 
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/query/budget"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/engine/internal/support/budget"
 )
 
 // maxPinnedTable is the most bytes of resources that an open block keeps. A larger table stays only while the cache or

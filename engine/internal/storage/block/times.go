@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
 )
 
 // TimeRange is a closed range of Unix nanoseconds.

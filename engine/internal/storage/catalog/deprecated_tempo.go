@@ -9,11 +9,11 @@ import (
 	"sync"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/bucket"
-	"github.com/ringctl/ringctl/engine/bucket/local"
-	"github.com/ringctl/ringctl/engine/panics"
-	"github.com/ringctl/ringctl/engine/tempoblock"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
+	"github.com/ringctl/ringctl/engine/internal/bucket/local"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
+	"github.com/ringctl/ringctl/engine/internal/storage/tempoblock"
+	"github.com/ringctl/ringctl/internal/support/panics"
 )
 
 // tempoCopies opens blocks that Tempo wrote for [Catalog.Open], which queries do not use.

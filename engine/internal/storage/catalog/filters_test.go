@@ -8,14 +8,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/catalog/catalogtest"
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/internal/domain/readplan"
-	"github.com/ringctl/ringctl/engine/internal/storage/rangecache"
+	"github.com/ringctl/ringctl/engine/internal/bucket/rangecache"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/engine/internal/columnar/readplan"
+	"github.com/ringctl/ringctl/engine/internal/query/querytest"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
+	"github.com/ringctl/ringctl/engine/internal/storage/catalog/catalogtest"
 	"github.com/ringctl/ringctl/engine/internal/storage/readahead"
-	"github.com/ringctl/ringctl/engine/query/querytest"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // blockWithFilters has one row group, in which span i has the attributes a = "a<i>" and b = "b<i>".

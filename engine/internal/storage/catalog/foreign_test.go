@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/catalog/catalogtest"
+	"github.com/ringctl/ringctl/engine/internal/storage/catalog/catalogtest"
 )
 
 func TestForeignBlocksAreMissingFromTheirTime(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/ringctl/ringctl/engine/metric"
+	"github.com/ringctl/ringctl/internal/support/metric"
 )
 
 // metrics uses the names that Tempo's dashboards expect.

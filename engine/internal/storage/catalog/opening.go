@@ -3,8 +3,8 @@ package catalog
 import (
 	"context"
 
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/internal/storage/rangecache"
+	"github.com/ringctl/ringctl/engine/internal/bucket/rangecache"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
 )
 
 // openOwn opens a block in the format of package block. Of one in another format it returns only the meta.

@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/block"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
 )
 
 // ScanTenants is [Scanner.Scan] for several tenants, which it lists concurrently. A tenant without blocks is in

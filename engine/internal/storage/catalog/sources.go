@@ -3,10 +3,10 @@ package catalog
 import (
 	"context"
 
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/tempoblock"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
+	"github.com/ringctl/ringctl/engine/internal/storage/tempoblock"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // OpenSource returns a block for queries. Unlike [Catalog.Open], it reads blocks that Tempo wrote in place.

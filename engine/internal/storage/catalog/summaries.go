@@ -5,11 +5,11 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/bucket"
-	"github.com/ringctl/ringctl/engine/internal/domain/recall"
-	"github.com/ringctl/ringctl/engine/internal/domain/summary"
-	"github.com/ringctl/ringctl/engine/internal/storage/rangecache"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
+	"github.com/ringctl/ringctl/engine/internal/bucket/rangecache"
+	"github.com/ringctl/ringctl/engine/internal/columnar/recall"
+	"github.com/ringctl/ringctl/engine/internal/query/summary"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
 )
 
 // SummariesIn returns the names of the summaries that lie in the folders of some blocks.

@@ -4,10 +4,10 @@ import (
 	"context"
 	"sync"
 
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/bucket"
-	"github.com/ringctl/ringctl/engine/trace"
-	"github.com/ringctl/ringctl/engine/traceindex"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
+	"github.com/ringctl/ringctl/engine/internal/storage/traceindex"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // TraceIndexPrefix is the prefix of the objects of package traceindex. The name continues with the tenant, a slash and an id.

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/bucket/local"
+	"github.com/ringctl/ringctl/engine/internal/bucket/local"
 )
 
 func TestEveryPublishedIDIsListed(t *testing.T) {

@@ -9,10 +9,10 @@ import (
 	"runtime"
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/internal/domain/readplan"
-	"github.com/ringctl/ringctl/engine/internal/storage/rangecache"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/engine/internal/bucket/rangecache"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/engine/internal/columnar/readplan"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // A plan is turned into byte ranges in stages of some segments each.

@@ -10,12 +10,12 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/bucket"
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/internal/domain/readplan"
-	"github.com/ringctl/ringctl/engine/internal/storage/rangecache"
-	"github.com/ringctl/ringctl/engine/trace"
-	"github.com/ringctl/ringctl/internal/clock"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
+	"github.com/ringctl/ringctl/engine/internal/bucket/rangecache"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/engine/internal/columnar/readplan"
+	"github.com/ringctl/ringctl/internal/spans/trace"
+	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
 const roundTrip = 30 * time.Millisecond // on the virtual clock of synctest

@@ -14,14 +14,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/block/parquet"
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/query/querytest"
-	"github.com/ringctl/ringctl/engine/query/search"
-	"github.com/ringctl/ringctl/engine/trace"
-	"github.com/ringctl/ringctl/internal/script"
-	"github.com/ringctl/ringctl/internal/testsize"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/engine/internal/columnar/parquet"
+	"github.com/ringctl/ringctl/engine/internal/query/querytest"
+	"github.com/ringctl/ringctl/engine/internal/query/search"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
+	"github.com/ringctl/ringctl/internal/spans/trace"
+	"github.com/ringctl/ringctl/internal/testing/script"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 // arrays holds the same spans in one head and in blocks.

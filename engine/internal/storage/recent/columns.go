@@ -3,9 +3,9 @@ package recent
 import (
 	"fmt"
 
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/internal/domain/groupset"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/engine/internal/columnar/groupset"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
 )
 
 // NewColumns decodes spans in OTLP encoding as columns, which block.Writer.Seal writes as a

@@ -8,8 +8,8 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/durable"
 	"github.com/ringctl/ringctl/engine/internal/support/checksum"
+	"github.com/ringctl/ringctl/internal/support/durable"
 )
 
 // completeName is the file with the time since which the store has kept every span that it accepted.

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/query/tags"
-	"github.com/ringctl/ringctl/engine/trace"
-	"github.com/ringctl/ringctl/internal/testsize"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/engine/internal/query/tags"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
+	"github.com/ringctl/ringctl/internal/spans/trace"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 // floodOfKeys returns spans that each have a key of their own. Only the last has an ordinary key too.

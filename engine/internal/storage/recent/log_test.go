@@ -10,9 +10,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/wal"
-	"github.com/ringctl/ringctl/engine/wal/waltest"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
+	"github.com/ringctl/ringctl/engine/internal/storage/wal"
+	"github.com/ringctl/ringctl/engine/internal/storage/wal/waltest"
 )
 
 // The log of a day with a full disk: once that spans are refused, once that they are taken, and each block.

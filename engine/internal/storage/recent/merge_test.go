@@ -7,10 +7,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/trace"
-	"github.com/ringctl/ringctl/internal/testsize"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
+	"github.com/ringctl/ringctl/internal/spans/trace"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 // Merging blocks that share traces and spans gives the block that one head with

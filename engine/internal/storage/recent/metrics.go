@@ -5,7 +5,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/ringctl/ringctl/engine/metric"
+	"github.com/ringctl/ringctl/internal/support/metric"
 )
 
 // storeMetrics counts what the store does.

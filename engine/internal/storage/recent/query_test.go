@@ -7,10 +7,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/query/metrics"
-	"github.com/ringctl/ringctl/engine/query/search"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/engine/internal/query/metrics"
+	"github.com/ringctl/ringctl/engine/internal/query/search"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
 )
 
 // BenchmarkQuery runs queries over the merged block that BenchmarkMerge left in

@@ -8,7 +8,7 @@ import (
 	"runtime"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/block"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
 )
 
 // TestABlockOutOfReachIsNotDamaged moves a tenant and then a file behind a link. No block may be skipped or set aside.

@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/ringctl/ringctl/engine/internal/storage/diskspace"
+	"github.com/ringctl/ringctl/engine/internal/bucket/diskspace"
 )
 
 // Run cuts, seals and uploads until ctx ends. It logs and counts errors and tries

@@ -12,8 +12,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/durable"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
+	"github.com/ringctl/ringctl/internal/support/durable"
 )
 
 // tmpSuffix ends the names of folders with unfinished blocks.

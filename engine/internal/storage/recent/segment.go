@@ -8,9 +8,9 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // segment is a snapshot of a head as a columnar.Segment. It copies nothing: vectors

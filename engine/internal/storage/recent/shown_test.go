@@ -5,12 +5,12 @@ import (
 	"reflect"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/query/querytest"
-	"github.com/ringctl/ringctl/engine/query/search"
-	"github.com/ringctl/ringctl/engine/trace"
-	"github.com/ringctl/ringctl/internal/testsize"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/engine/internal/query/querytest"
+	"github.com/ringctl/ringctl/engine/internal/query/search"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
+	"github.com/ringctl/ringctl/internal/spans/trace"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 // uncached opens a block once more, with too little memory to keep what it reads: only the pages that are needed are read.

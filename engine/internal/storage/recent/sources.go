@@ -1,8 +1,8 @@
 package recent
 
 import (
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
 )
 
 // headSource is one head as a columnar.Source.

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/wal"
-	"github.com/ringctl/ringctl/internal/clock"
+	"github.com/ringctl/ringctl/engine/internal/storage/wal"
+	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
 // The log shrinks only after its spans are in a block, and that block needs space first. A store that filled its disk

@@ -4,9 +4,9 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // traceIndex orders the rows of a head by trace. Nearly every query has a snapshot of its own, with a few more rows

@@ -3,7 +3,7 @@ package recent
 import (
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/ringctl/ringctl/engine/metric"
+	"github.com/ringctl/ringctl/internal/support/metric"
 )
 
 // usageCollector exports what each tenant takes of a store, and the store's limits. The series of a tenant end with

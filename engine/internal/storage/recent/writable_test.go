@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/wal"
-	"github.com/ringctl/ringctl/engine/wal/waltest"
+	"github.com/ringctl/ringctl/engine/internal/storage/wal"
+	"github.com/ringctl/ringctl/engine/internal/storage/wal/waltest"
 )
 
 func TestWriteErrorFollowsTheDisk(t *testing.T) {

@@ -9,8 +9,8 @@ import (
 	"path"
 	"strings"
 
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/bucket"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
 )
 
 // hiddenName follows block.MetaName in a listing, with no other object of a block in between.

@@ -6,8 +6,8 @@ import (
 
 	parquetgo "github.com/parquet-go/parquet-go"
 
-	"github.com/ringctl/ringctl/engine/block/parquet"
-	"github.com/ringctl/ringctl/engine/internal/storage/rangecache"
+	"github.com/ringctl/ringctl/engine/internal/bucket/rangecache"
+	"github.com/ringctl/ringctl/engine/internal/columnar/parquet"
 )
 
 // pageRun is a sequence of pages of a leaf.

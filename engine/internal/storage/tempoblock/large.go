@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/ringctl/ringctl/engine/query/budget"
+	"github.com/ringctl/ringctl/engine/internal/support/budget"
 )
 
 // Tempo limits neither a dictionary nor a column of a row group, so with long text or arrays one decodes to hundreds

@@ -10,13 +10,13 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/bucket/local"
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/query/budget"
-	"github.com/ringctl/ringctl/engine/query/querytest"
-	"github.com/ringctl/ringctl/engine/tempoblock/tempotest"
-	"github.com/ringctl/ringctl/internal/testsize"
+	"github.com/ringctl/ringctl/engine/internal/bucket/local"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/engine/internal/query/querytest"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
+	"github.com/ringctl/ringctl/engine/internal/support/budget"
+	"github.com/ringctl/ringctl/internal/testing/tempotest"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 // TestConcurrentQueriesTakeTurns has a cache for no dictionary, and room for a few. A deadlock ends the bubble.
@@ -28,7 +28,7 @@ func TestConcurrentQueriesTakeTurns(t *testing.T) {
 		var cached, large []columnar.Source
 		for i := range 2 { // they share traces
 			l := tempotest.Layout{Version: 4 + i, GroupTraces: 20, PageBytes: 1 << 10, PageVersion: 2, Text: "a"}
-			m := tempotest.UploadOTLP(t, b, l, "t", fmt.Sprint(i), all[i*len(all)/3:][:2*len(all)/3])
+			m := uploadOTLP(t, b, l, "t", fmt.Sprint(i), all[i*len(all)/3:][:2*len(all)/3])
 			cached = append(cached, inPlace(t, b, m, block.NewCache(64<<20), true))
 			large = append(large, inPlace(t, withRanges(b), m, block.NewCache(0), true))
 		}

@@ -5,11 +5,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/internal/domain/readplan"
-	"github.com/ringctl/ringctl/engine/internal/storage/rangecache"
+	"github.com/ringctl/ringctl/engine/internal/bucket/rangecache"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/engine/internal/columnar/readplan"
 	"github.com/ringctl/ringctl/engine/internal/storage/readahead"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // A part is something that is decoded and cached as a whole: one of these, or an intrinsic by its Key constant.

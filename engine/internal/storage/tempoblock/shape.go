@@ -4,9 +4,9 @@ import (
 	"context"
 	"sort"
 
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/block/parquet"
-	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/engine/internal/columnar/parquet"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
 )
 
 // shape describes the nested lists of a row group. Traces, resources, scopes and spans are each numbered in the order

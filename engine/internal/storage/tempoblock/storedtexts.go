@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/block/parquet"
+	"github.com/ringctl/ringctl/engine/internal/columnar/parquet"
 )
 
 // storedTexts hands the strings of a stored dictionary out to the attributes that share it.

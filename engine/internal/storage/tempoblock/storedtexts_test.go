@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/block/parquet"
+	"github.com/ringctl/ringctl/engine/internal/columnar/parquet"
 )
 
 // Attributes use random entries of a dictionary, the first one most of them. Each must get its own strings back.

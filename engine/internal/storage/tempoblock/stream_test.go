@@ -13,14 +13,14 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/bucket/local"
-	"github.com/ringctl/ringctl/engine/internal/storage/rangecache"
-	"github.com/ringctl/ringctl/engine/query/budget"
-	"github.com/ringctl/ringctl/engine/query/querytest"
-	"github.com/ringctl/ringctl/engine/tempoblock/tempotest"
-	"github.com/ringctl/ringctl/engine/trace"
-	"github.com/ringctl/ringctl/internal/testsize"
+	"github.com/ringctl/ringctl/engine/internal/bucket/local"
+	"github.com/ringctl/ringctl/engine/internal/bucket/rangecache"
+	"github.com/ringctl/ringctl/engine/internal/query/querytest"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
+	"github.com/ringctl/ringctl/engine/internal/support/budget"
+	"github.com/ringctl/ringctl/internal/spans/trace"
+	"github.com/ringctl/ringctl/internal/testing/tempotest"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 // randomCopy returns a block of a random layout, and the same block opened like for a conversion, but without a cache.
@@ -36,7 +36,7 @@ func randomCopy(t *testing.T, seed int64) (*localCopy, *Block) {
 		Version: 3 + int(seed%3), GroupTraces: traces/3 + r.Intn(traces), PageBytes: 64 << r.Intn(6),
 		PageVersion: 2 - r.Intn(3)/2, Text: "a", Number: "b",
 	}
-	m := tempotest.UploadOTLP(t, folder, l, "t", "b", querytest.Random(seed, traces))
+	m := uploadOTLP(t, folder, l, "t", "b", querytest.Random(seed, traces))
 	c := &localCopy{meta: m, dir: filepath.Join(dir, "t", "b")}
 	c.dedicated, err = readDedicated(t.Context(), folder, "t", "b")
 	if err != nil {
@@ -112,7 +112,7 @@ func TestAFileWithAnotherCodecIsConverted(t *testing.T) {
 		t.Fatal(err)
 	}
 	l := tempotest.Layout{Version: 4, GroupTraces: 10, PageBytes: 1 << 10, PageVersion: 2, Gzip: true}
-	m := tempotest.UploadOTLP(t, folder, l, "t", "b", querytest.Random(1, 20))
+	m := uploadOTLP(t, folder, l, "t", "b", querytest.Random(1, 20))
 	c := &localCopy{meta: m, dir: filepath.Join(dir, "t", "b")}
 	if err := c.decode(t.Context(), func(trace.ID, *trace.Builder) error { return nil }); err == nil {
 		t.Fatal("got no error of the decoder of queries, want a file that needs the other one")

@@ -7,9 +7,9 @@ import (
 
 	"github.com/parquet-go/parquet-go"
 
-	"github.com/ringctl/ringctl/engine/tempoblock"
-	"github.com/ringctl/ringctl/engine/tempoblock/tempotest"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/engine/internal/storage/tempoblock"
+	"github.com/ringctl/ringctl/internal/spans/trace"
+	"github.com/ringctl/ringctl/internal/testing/tempotest"
 )
 
 func TestVParquet3(t *testing.T) {

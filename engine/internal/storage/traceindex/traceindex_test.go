@@ -8,9 +8,9 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/bucket"
-	"github.com/ringctl/ringctl/engine/bucket/local"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
+	"github.com/ringctl/ringctl/engine/internal/bucket/local"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // build writes an index of random blocks and returns their trace ids. Every third id begins with zeros, as those of old

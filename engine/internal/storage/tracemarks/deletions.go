@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // MaxDeleted bounds the trace ids in the deletions of a tenant, which each reader holds in memory.

@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/wal"
+	"github.com/ringctl/ringctl/engine/internal/storage/wal"
 )
 
 // requests returns the requests of a generated load file named by OTLP_LOAD, or

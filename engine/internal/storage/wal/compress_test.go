@@ -6,8 +6,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/wal"
-	"github.com/ringctl/ringctl/engine/wal/waltest"
+	"github.com/ringctl/ringctl/engine/internal/storage/wal"
+	"github.com/ringctl/ringctl/engine/internal/storage/wal/waltest"
 )
 
 // repeating returns a record that compression shrinks by a factor.

@@ -6,8 +6,8 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/ringctl/ringctl/engine/durable"
-	"github.com/ringctl/ringctl/engine/internal/storage/diskspace"
+	"github.com/ringctl/ringctl/engine/internal/bucket/diskspace"
+	"github.com/ringctl/ringctl/internal/support/durable"
 )
 
 // FS is the part of a file system that a log uses. [Disk] is the real one, package

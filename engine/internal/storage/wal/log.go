@@ -16,7 +16,7 @@ import (
 
 	"github.com/klauspost/compress/s2"
 
-	"github.com/ringctl/ringctl/engine/folderlock"
+	"github.com/ringctl/ringctl/internal/support/folderlock"
 )
 
 var (

@@ -12,7 +12,7 @@ import (
 
 	"github.com/klauspost/compress/s2"
 
-	"github.com/ringctl/ringctl/engine/folderlock"
+	"github.com/ringctl/ringctl/internal/support/folderlock"
 )
 
 // ReplayInfo sums up a replay.

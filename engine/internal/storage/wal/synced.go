@@ -6,7 +6,7 @@ import (
 	"io"
 	"os"
 
-	"github.com/ringctl/ringctl/engine/durable"
+	"github.com/ringctl/ringctl/internal/support/durable"
 )
 
 // syncedName names the file with the end of the last durable group. Without it, damage to that group would look like

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/wal"
+	"github.com/ringctl/ringctl/engine/internal/storage/wal"
 )
 
 // TestDamageToTheLastGroupIsNoTornTail changes a log on a real disk, whose last record was acknowledged.

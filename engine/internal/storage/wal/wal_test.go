@@ -15,10 +15,10 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/folderlock"
-	"github.com/ringctl/ringctl/engine/wal"
-	"github.com/ringctl/ringctl/engine/wal/waltest"
-	"github.com/ringctl/ringctl/internal/testsize"
+	"github.com/ringctl/ringctl/engine/internal/storage/wal"
+	"github.com/ringctl/ringctl/engine/internal/storage/wal/waltest"
+	"github.com/ringctl/ringctl/internal/support/folderlock"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 var rewrite = flag.Bool("rewrite", false, "write golden files and the output of scripts")

@@ -11,7 +11,7 @@ import (
 	"testing/synctest"
 	"weak"
 
-	"github.com/ringctl/ringctl/engine/query/budget"
+	"github.com/ringctl/ringctl/engine/internal/support/budget"
 )
 
 // process has room for values of 100 bytes together, and notes the values that are decoded in it.

@@ -13,7 +13,7 @@ import (
 	"google.golang.org/grpc/test/bufconn"
 	"google.golang.org/protobuf/types/known/emptypb"
 
-	"github.com/ringctl/ringctl/internal/grpcserve"
+	"github.com/ringctl/ringctl/engine/internal/support/grpcserve"
 )
 
 // numbered gives each connection an address of its own, as TCP does.

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/clock"
+	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
 const (

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/catalog"
-	"github.com/ringctl/ringctl/engine/internal/storage/diskspace"
+	"github.com/ringctl/ringctl/engine/internal/bucket/diskspace"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
+	"github.com/ringctl/ringctl/engine/internal/storage/catalog"
 )
 
 // spaceOf returns what some blocks take in a local bucket. Each is a folder and three files, which end in partly

@@ -9,11 +9,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/bucket"
-	"github.com/ringctl/ringctl/engine/catalog"
-	"github.com/ringctl/ringctl/engine/catalog/catalogtest"
-	"github.com/ringctl/ringctl/engine/compactor"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
+	"github.com/ringctl/ringctl/engine/internal/storage/catalog"
+	"github.com/ringctl/ringctl/engine/internal/storage/catalog/catalogtest"
+	"github.com/ringctl/ringctl/engine/internal/upkeep/compactor"
 )
 
 // putHours stores a settled block without real data for each of the last hours.

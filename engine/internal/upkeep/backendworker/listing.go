@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/catalog"
+	"github.com/ringctl/ringctl/engine/internal/storage/catalog"
 )
 
 const (

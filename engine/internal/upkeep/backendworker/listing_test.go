@@ -10,9 +10,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/bucket"
-	"github.com/ringctl/ringctl/engine/catalog"
-	"github.com/ringctl/ringctl/engine/catalog/catalogtest"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
+	"github.com/ringctl/ringctl/engine/internal/storage/catalog"
+	"github.com/ringctl/ringctl/engine/internal/storage/catalog/catalogtest"
 )
 
 // largeBucket seems to have 100,000 further objects, and counts the requests of listings.

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/block"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
 )
 
 func TestFoldersOfOtherProgramsAreNotRemoved(t *testing.T) {

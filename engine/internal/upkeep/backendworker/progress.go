@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/compactor"
+	"github.com/ringctl/ringctl/engine/internal/upkeep/compactor"
 )
 
 // cycleOutcome describes the end of a maintenance cycle.

@@ -9,12 +9,12 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/bucket"
-	"github.com/ringctl/ringctl/engine/catalog"
-	"github.com/ringctl/ringctl/engine/compactor"
-	"github.com/ringctl/ringctl/engine/internal/storage/elsewhere"
-	"github.com/ringctl/ringctl/engine/panics"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
+	"github.com/ringctl/ringctl/engine/internal/storage/catalog"
+	"github.com/ringctl/ringctl/engine/internal/upkeep/compactor"
+	"github.com/ringctl/ringctl/engine/internal/upkeep/elsewhere"
+	"github.com/ringctl/ringctl/internal/support/panics"
 )
 
 // proof locates the spans of a replaced block. It keeps a block from being compared in every cycle while it

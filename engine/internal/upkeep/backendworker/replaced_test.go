@@ -5,12 +5,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/catalog"
-	"github.com/ringctl/ringctl/engine/catalog/catalogtest"
-	"github.com/ringctl/ringctl/engine/compactor"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
+	"github.com/ringctl/ringctl/engine/internal/storage/catalog"
+	"github.com/ringctl/ringctl/engine/internal/storage/catalog/catalogtest"
 	"github.com/ringctl/ringctl/engine/internal/storage/tracemarks"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/engine/internal/upkeep/compactor"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // newRelying returns a bucket in which settling has left minute 55 to a neighbour. The input that has the only other

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/compactor"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
+	"github.com/ringctl/ringctl/engine/internal/upkeep/compactor"
 )
 
 // runningJob is a job in progress, on this worker or on a worker that helps it.

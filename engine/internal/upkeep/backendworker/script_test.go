@@ -15,11 +15,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/catalog"
-	"github.com/ringctl/ringctl/engine/catalog/catalogtest"
-	"github.com/ringctl/ringctl/engine/compactor"
-	"github.com/ringctl/ringctl/internal/script"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
+	"github.com/ringctl/ringctl/engine/internal/storage/catalog"
+	"github.com/ringctl/ringctl/engine/internal/storage/catalog/catalogtest"
+	"github.com/ringctl/ringctl/engine/internal/upkeep/compactor"
+	"github.com/ringctl/ringctl/internal/testing/script"
 )
 
 func TestScripts(t *testing.T) {

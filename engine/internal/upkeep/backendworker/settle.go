@@ -5,11 +5,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/bucket"
-	"github.com/ringctl/ringctl/engine/compactor"
-	"github.com/ringctl/ringctl/engine/internal/storage/rangecache"
-	"github.com/ringctl/ringctl/engine/panics"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
+	"github.com/ringctl/ringctl/engine/internal/bucket/rangecache"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
+	"github.com/ringctl/ringctl/engine/internal/upkeep/compactor"
+	"github.com/ringctl/ringctl/internal/support/panics"
 )
 
 // planSettling is [compactor.PlanSettling] within the space of the scratch directory. A job holds its inputs, the same

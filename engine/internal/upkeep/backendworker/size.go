@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/catalog"
-	"github.com/ringctl/ringctl/engine/compactor"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
+	"github.com/ringctl/ringctl/engine/internal/storage/catalog"
+	"github.com/ringctl/ringctl/engine/internal/upkeep/compactor"
 )
 
 // exceedsSizeLimit reports whether the blocks of a tenant exceed its limit, together with those that wait for their removal.

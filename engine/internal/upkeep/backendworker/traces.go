@@ -13,13 +13,13 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/bucket"
-	"github.com/ringctl/ringctl/engine/catalog"
-	"github.com/ringctl/ringctl/engine/compactor"
-	"github.com/ringctl/ringctl/engine/internal/domain/readplan"
-	"github.com/ringctl/ringctl/engine/trace"
-	"github.com/ringctl/ringctl/engine/traceindex"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
+	"github.com/ringctl/ringctl/engine/internal/columnar/readplan"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
+	"github.com/ringctl/ringctl/engine/internal/storage/catalog"
+	"github.com/ringctl/ringctl/engine/internal/storage/traceindex"
+	"github.com/ringctl/ringctl/engine/internal/upkeep/compactor"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // traceGroup is a trace index with its blocks.

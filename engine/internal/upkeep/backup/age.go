@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/bucket"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/engine/internal/storage/identity"
 )
 

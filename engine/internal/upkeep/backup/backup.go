@@ -20,12 +20,12 @@ import (
 	"sync"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/bucket"
-	"github.com/ringctl/ringctl/engine/compactor"
-	"github.com/ringctl/ringctl/engine/internal/storage/elsewhere"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/engine/internal/storage/identity"
-	"github.com/ringctl/ringctl/engine/internal/storage/retention"
 	"github.com/ringctl/ringctl/engine/internal/storage/sharedbucket"
+	"github.com/ringctl/ringctl/engine/internal/upkeep/compactor"
+	"github.com/ringctl/ringctl/engine/internal/upkeep/elsewhere"
+	"github.com/ringctl/ringctl/engine/internal/upkeep/retention"
 )
 
 // Options configures a run or a restore.

@@ -15,15 +15,15 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/bucket"
-	"github.com/ringctl/ringctl/engine/catalog"
-	"github.com/ringctl/ringctl/engine/catalog/catalogtest"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
+	"github.com/ringctl/ringctl/engine/internal/storage/catalog"
+	"github.com/ringctl/ringctl/engine/internal/storage/catalog/catalogtest"
 	"github.com/ringctl/ringctl/engine/internal/storage/identity"
-	"github.com/ringctl/ringctl/engine/internal/storage/retention"
 	"github.com/ringctl/ringctl/engine/internal/storage/tracemarks"
-	"github.com/ringctl/ringctl/engine/tempoblock/tempotest"
-	"github.com/ringctl/ringctl/internal/testsize"
+	"github.com/ringctl/ringctl/engine/internal/upkeep/retention"
+	"github.com/ringctl/ringctl/internal/testing/tempotest"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 // changing is a source that changes before each request.

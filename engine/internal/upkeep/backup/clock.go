@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/humanize"
+	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 // maxSkew is how far two clocks may differ, as for the backend worker.

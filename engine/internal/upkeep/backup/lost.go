@@ -9,12 +9,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/compactor"
-	"github.com/ringctl/ringctl/engine/internal/storage/elsewhere"
-	"github.com/ringctl/ringctl/engine/internal/storage/retention"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
 	"github.com/ringctl/ringctl/engine/internal/storage/tracemarks"
-	"github.com/ringctl/ringctl/internal/humanize"
+	"github.com/ringctl/ringctl/engine/internal/upkeep/compactor"
+	"github.com/ringctl/ringctl/engine/internal/upkeep/elsewhere"
+	"github.com/ringctl/ringctl/engine/internal/upkeep/retention"
+	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 // keepLost decides on each block of the copy that the source does not have.

@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/ringctl/ringctl/engine/block"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
 )
 
 const (

@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/bucket"
-	"github.com/ringctl/ringctl/engine/catalog/catalogtest"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
+	"github.com/ringctl/ringctl/engine/internal/storage/catalog/catalogtest"
 )
 
 const someUUID = "7c1b6a52-90de-4c3f-8a41-5d2e0b9f6c17"

@@ -8,11 +8,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/bucket"
-	"github.com/ringctl/ringctl/engine/compactor"
-	"github.com/ringctl/ringctl/engine/internal/storage/elsewhere"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
+	"github.com/ringctl/ringctl/engine/internal/upkeep/compactor"
+	"github.com/ringctl/ringctl/engine/internal/upkeep/elsewhere"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // Rule selects the backups that pruning keeps. The latest one always stays.

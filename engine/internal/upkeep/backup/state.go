@@ -12,11 +12,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/bucket"
-	"github.com/ringctl/ringctl/engine/internal/storage/retention"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/engine/internal/storage/tracemarks"
 	"github.com/ringctl/ringctl/engine/internal/support/checksum"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/engine/internal/upkeep/retention"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 const (

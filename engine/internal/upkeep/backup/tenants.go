@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ringctl/ringctl/engine/internal/storage/retention"
-	"github.com/ringctl/ringctl/engine/tenant"
-	"github.com/ringctl/ringctl/internal/humanize"
+	"github.com/ringctl/ringctl/engine/internal/upkeep/retention"
+	"github.com/ringctl/ringctl/internal/spans/tenant"
+	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 // tenantOf returns the tenant of a deletion, a pin or limits. It is empty for the retention, which all tenants share.

@@ -3,7 +3,7 @@ package compactor
 import (
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/block"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
 )
 
 // WithoutLosers removes the jobs whose output no query would read, given all blocks of the tenant. While the loser of a

@@ -7,10 +7,10 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/catalog/catalogtest"
+	"github.com/ringctl/ringctl/engine/internal/query/querytest"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
+	"github.com/ringctl/ringctl/engine/internal/storage/catalog/catalogtest"
 	"github.com/ringctl/ringctl/engine/internal/support/pause"
-	"github.com/ringctl/ringctl/engine/query/querytest"
 )
 
 // Files that are incomplete because the worker stops must not look like a damaged block.

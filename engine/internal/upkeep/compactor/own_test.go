@@ -6,8 +6,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/catalog/catalogtest"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
+	"github.com/ringctl/ringctl/engine/internal/storage/catalog/catalogtest"
 )
 
 // A merge with an own block has every span once and replaces all inputs, whatever has become of the own copy. It reads

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/block"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
 )
 
 // Workers run the jobs of one plan at once, and plan again whenever one has ended.

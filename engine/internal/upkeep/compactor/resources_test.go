@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/block"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
 )
 
 // Merges do not grow a table of resources without bound, but still remove the copies of replicas.

@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/catalog"
-	"github.com/ringctl/ringctl/internal/script"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
+	"github.com/ringctl/ringctl/engine/internal/storage/catalog"
+	"github.com/ringctl/ringctl/internal/testing/script"
 )
 
 // TestScripts runs scripts with these commands. Times are ages at 12:30.

@@ -3,8 +3,8 @@ package compactor
 import (
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/catalog"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
+	"github.com/ringctl/ringctl/engine/internal/storage/catalog"
 )
 
 // blocksPerSizeLimit is the least number of merged blocks that fill Config.MaxStored, so that the removal of one takes

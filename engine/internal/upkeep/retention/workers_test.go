@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/bucket/local"
+	"github.com/ringctl/ringctl/engine/internal/bucket/local"
 )
 
 func TestTheLongestRetentionOfRunningWorkersApplies(t *testing.T) {

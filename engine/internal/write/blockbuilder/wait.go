@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/spanlog"
+	"github.com/ringctl/ringctl/internal/cluster/spanlog"
 )
 
 // shortWait is the time for which a builder may leave a partition alone. It is well below the lag at which alerts fire.

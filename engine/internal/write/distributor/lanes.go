@@ -4,7 +4,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/engine/internal/query"
 )
 
 // Applications without a collector often export a span or two at a time, and a call to a replica costs more than

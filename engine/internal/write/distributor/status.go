@@ -9,8 +9,8 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/types/known/durationpb"
 
-	"github.com/ringctl/ringctl/engine/spanlog"
-	"github.com/ringctl/ringctl/engine/tenant"
+	"github.com/ringctl/ringctl/internal/cluster/spanlog"
+	"github.com/ringctl/ringctl/internal/spans/tenant"
 )
 
 // statusOf converts the error of a failed push to the status that the sender gets.

@@ -3,7 +3,7 @@ package distributor
 import (
 	"fmt"
 
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // truncateAttributes shortens keys and values that exceed the tenant's limit, and indexes the export again if there

@@ -21,8 +21,8 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/metadata"
 
-	"github.com/ringctl/ringctl/engine/metric"
-	"github.com/ringctl/ringctl/engine/panics"
+	"github.com/ringctl/ringctl/internal/support/metric"
+	"github.com/ringctl/ringctl/internal/support/panics"
 )
 
 // Bounds of each endpoint's queue, so that a slow one delays no other.

@@ -14,7 +14,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/ringctl/ringctl/engine/internal/support/outcomes"
-	"github.com/ringctl/ringctl/internal/clock"
+	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
 func TestOnlySteadyRefusalsOfSpansCount(t *testing.T) {

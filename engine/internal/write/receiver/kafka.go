@@ -16,7 +16,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"github.com/ringctl/ringctl/internal/backoff"
+	"github.com/ringctl/ringctl/internal/support/backoff"
 )
 
 // kafkaReader reads topics as a member of a consumer group. An offset is committed once the spans before it are stored.

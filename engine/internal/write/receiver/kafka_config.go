@@ -8,9 +8,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"github.com/ringctl/ringctl/engine/internal/support/awsauth"
-	"github.com/ringctl/ringctl/engine/receiver/translator"
-	"github.com/ringctl/ringctl/engine/spanlog"
+	"github.com/ringctl/ringctl/internal/cluster/spanlog"
+	"github.com/ringctl/ringctl/internal/spans/translator"
+	"github.com/ringctl/ringctl/internal/support/awsauth"
 )
 
 // KafkaConfig configures the topics that are read, with the keys of the OpenTelemetry Collector's Kafka receiver.

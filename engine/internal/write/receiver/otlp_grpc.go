@@ -15,10 +15,10 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/types/known/emptypb"
 
-	"github.com/ringctl/ringctl/engine/auth"
+	"github.com/ringctl/ringctl/engine/internal/support/grpcserve"
 	"github.com/ringctl/ringctl/engine/internal/support/outcomes"
-	"github.com/ringctl/ringctl/engine/receiver/translator"
-	"github.com/ringctl/ringctl/internal/grpcserve"
+	"github.com/ringctl/ringctl/internal/spans/auth"
+	"github.com/ringctl/ringctl/internal/spans/translator"
 )
 
 const traceService = "opentelemetry.proto.collector.trace.v1.TraceService"

@@ -15,8 +15,8 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"github.com/ringctl/ringctl/engine/auth"
 	"github.com/ringctl/ringctl/engine/internal/support/wrongport"
+	"github.com/ringctl/ringctl/internal/spans/auth"
 )
 
 const (

@@ -12,9 +12,9 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/ringctl/ringctl/engine/internal/support/outcomes"
-	"github.com/ringctl/ringctl/engine/panics"
-	"github.com/ringctl/ringctl/engine/receiver/translator"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/spans/trace"
+	"github.com/ringctl/ringctl/internal/spans/translator"
+	"github.com/ringctl/ringctl/internal/support/panics"
 )
 
 // source names where spans come from, as labels of metrics.

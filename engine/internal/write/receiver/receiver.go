@@ -21,11 +21,11 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/ringctl/ringctl/engine/auth"
-	"github.com/ringctl/ringctl/engine/connlimit"
-	"github.com/ringctl/ringctl/engine/receiver/translator"
-	"github.com/ringctl/ringctl/engine/tenant"
-	"github.com/ringctl/ringctl/internal/httpserve"
+	"github.com/ringctl/ringctl/engine/internal/support/connlimit"
+	"github.com/ringctl/ringctl/internal/spans/auth"
+	"github.com/ringctl/ringctl/internal/spans/tenant"
+	"github.com/ringctl/ringctl/internal/spans/translator"
+	"github.com/ringctl/ringctl/internal/support/httpserve"
 )
 
 // Outcome reports how many spans of an export were stored.

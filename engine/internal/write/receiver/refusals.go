@@ -19,7 +19,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/support/oncelog"
 	"github.com/ringctl/ringctl/engine/internal/support/outcomes"
 	"github.com/ringctl/ringctl/engine/internal/support/wrongport"
-	"github.com/ringctl/ringctl/engine/metric"
+	"github.com/ringctl/ringctl/internal/support/metric"
 )
 
 const (

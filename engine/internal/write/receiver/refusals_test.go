@@ -12,7 +12,7 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/status"
 
-	"github.com/ringctl/ringctl/internal/await"
+	"github.com/ringctl/ringctl/internal/testing/await"
 )
 
 // unknownCompressor names a compression that only the client has.

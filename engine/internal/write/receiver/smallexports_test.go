@@ -12,7 +12,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/ringctl/ringctl/engine/auth"
+	"github.com/ringctl/ringctl/internal/spans/auth"
 )
 
 // Each export of a connection has its own token, tenant, encoding and result.

@@ -10,7 +10,7 @@ import (
 
 	"google.golang.org/grpc/status"
 
-	"github.com/ringctl/ringctl/engine/receiver/translator"
+	"github.com/ringctl/ringctl/internal/spans/translator"
 )
 
 // translatedHTTP serves POST requests with spans in another format than OTLP.

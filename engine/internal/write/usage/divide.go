@@ -3,8 +3,8 @@ package usage
 import (
 	"google.golang.org/protobuf/encoding/protowire"
 
-	"github.com/ringctl/ringctl/engine/naming"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/spans/trace"
+	"github.com/ringctl/ringctl/internal/support/naming"
 )
 
 // share is the bytes of an export that belong to one series.

@@ -8,7 +8,7 @@ import (
 	"net"
 	"net/netip"
 
-	"github.com/ringctl/ringctl/engine/naming"
+	"github.com/ringctl/ringctl/internal/support/naming"
 )
 
 // The memberlist message types in the streams of a gossip.Dialer.

@@ -6,9 +6,9 @@ import (
 	"os/exec"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/kv"
-	"github.com/ringctl/ringctl/engine/kv/consulkv"
-	"github.com/ringctl/ringctl/engine/kv/kvtest"
+	"github.com/ringctl/ringctl/internal/cluster/kv"
+	"github.com/ringctl/ringctl/internal/cluster/kv/consulkv"
+	"github.com/ringctl/ringctl/internal/cluster/kv/kvtest"
 )
 
 func server(t *testing.T) string {

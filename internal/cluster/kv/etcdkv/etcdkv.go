@@ -21,8 +21,8 @@ import (
 	"go.uber.org/zap"
 	"google.golang.org/grpc"
 
-	"github.com/ringctl/ringctl/engine/kv"
-	"github.com/ringctl/ringctl/internal/clock"
+	"github.com/ringctl/ringctl/internal/cluster/kv"
+	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
 // Config holds the connection settings. The YAML keys are those of the `etcd` block of a ring's kvstore.

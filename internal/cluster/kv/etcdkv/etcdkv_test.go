@@ -9,9 +9,9 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
-	"github.com/ringctl/ringctl/engine/kv"
-	"github.com/ringctl/ringctl/engine/kv/etcdkv"
-	"github.com/ringctl/ringctl/engine/kv/kvtest"
+	"github.com/ringctl/ringctl/internal/cluster/kv"
+	"github.com/ringctl/ringctl/internal/cluster/kv/etcdkv"
+	"github.com/ringctl/ringctl/internal/cluster/kv/kvtest"
 )
 
 func server(t *testing.T) string {

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/gossip"
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // BenchmarkHeartbeat merges a heartbeat into a ring of 1,000 instances with 512 tokens each.

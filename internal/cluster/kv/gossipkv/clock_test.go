@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/gossip"
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // TestEntriesOfAWrongClockGiveWay stores a ring while the clock is three hours ahead, and then one correct heartbeat.

@@ -14,16 +14,16 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/ringctl/ringctl/engine/gossip"
-	"github.com/ringctl/ringctl/engine/kv"
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/kv"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // BenchmarkMembers measures the cost per node of a cluster in one process on loopback: memory, the size of a full
 // exchange, and CPU time and traffic while idle. For one removal it measures the time until it reaches all nodes, and
 // the gossip traffic of the whole cluster. Every node has an instance with 128 tokens. One round takes half a minute:
 //
-//	go test -run '^$' -bench Members -benchtime 1x ./engine/kv/gossipkv
+//	go test -run '^$' -bench Members -benchtime 1x ./internal/cluster/kv/gossipkv
 func BenchmarkMembers(b *testing.B) {
 	if testing.Short() {
 		b.Skip("takes minutes")

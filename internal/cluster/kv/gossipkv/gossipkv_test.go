@@ -5,10 +5,10 @@ import (
 	"log/slog"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/gossip"
-	"github.com/ringctl/ringctl/engine/kv"
-	"github.com/ringctl/ringctl/engine/kv/gossipkv"
-	"github.com/ringctl/ringctl/engine/kv/kvtest"
+	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/kv"
+	"github.com/ringctl/ringctl/internal/cluster/kv/gossipkv"
+	"github.com/ringctl/ringctl/internal/cluster/kv/kvtest"
 )
 
 func TestStore(t *testing.T) {

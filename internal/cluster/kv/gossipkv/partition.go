@@ -4,8 +4,8 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/gossip"
-	"github.com/ringctl/ringctl/engine/partition"
+	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/partition"
 )
 
 // PartitionCodec decodes partition rings ("partitionRingDesc").

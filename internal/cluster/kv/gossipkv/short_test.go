@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 func entryAt(at int64, edit func(*ring.Instance)) Ring {

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/kv"
-	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/cluster/kv"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // RunInterrupted checks that a watch survives an interrupted connection. open connects to an address: that of the

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/ringctl/ringctl/engine/kv"
+	"github.com/ringctl/ringctl/internal/cluster/kv"
 )
 
 // Store keeps values in memory. It is safe for concurrent use.

@@ -3,9 +3,9 @@ package memkv_test
 import (
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/kv"
-	"github.com/ringctl/ringctl/engine/kv/kvtest"
-	"github.com/ringctl/ringctl/engine/kv/memkv"
+	"github.com/ringctl/ringctl/internal/cluster/kv"
+	"github.com/ringctl/ringctl/internal/cluster/kv/kvtest"
+	"github.com/ringctl/ringctl/internal/cluster/kv/memkv"
 )
 
 func TestStore(t *testing.T) {

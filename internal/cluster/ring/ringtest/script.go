@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ringctl/ringctl/internal/script"
+	"github.com/ringctl/ringctl/internal/testing/script"
 )
 
 // Command is one step of a script.

@@ -11,9 +11,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ringctl/ringctl/internal/await"
-	"github.com/ringctl/ringctl/internal/testbin"
-	"github.com/ringctl/ringctl/internal/traceclient"
+	"github.com/ringctl/ringctl/internal/testing/await"
+	"github.com/ringctl/ringctl/internal/testing/testbin"
+	"github.com/ringctl/ringctl/internal/tracing/traceclient"
 )
 
 const config = `multitenancy_enabled: true

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // Request is the 40 attributes of a request, by their names in TraceQL. A value is a string, int, float64 or bool.

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/humanize"
-	"github.com/ringctl/ringctl/internal/topology"
-	"github.com/ringctl/ringctl/internal/tracetree"
+	"github.com/ringctl/ringctl/internal/support/humanize"
+	"github.com/ringctl/ringctl/internal/tracing/topology"
+	"github.com/ringctl/ringctl/internal/tracing/tracetree"
 )
 
 // Format formats a value of a side in the finding's unit.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/topology"
+	"github.com/ringctl/ringctl/internal/tracing/topology"
 )
 
 // finding collects the evidence for a change. It has no score and no summary yet.

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/topology"
+	"github.com/ringctl/ringctl/internal/tracing/topology"
 )
 
 // Load is the requests of a scope over time. All loads of a [Source] have the same steps.

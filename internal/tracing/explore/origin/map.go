@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/topology"
+	"github.com/ringctl/ringctl/internal/tracing/topology"
 )
 
 // Map lists the calls between services in the sampled traces. Both lists are sorted by name.

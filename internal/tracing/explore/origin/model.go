@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/topology"
+	"github.com/ringctl/ringctl/internal/tracing/topology"
 )
 
 // model holds the facts that only several traces together show: who serves a call, who consumes a message, and

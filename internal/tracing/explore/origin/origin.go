@@ -13,7 +13,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/topology"
+	"github.com/ringctl/ringctl/internal/tracing/topology"
 )
 
 // Source reads the spans of one tenant. It must be safe for concurrent use.

@@ -11,7 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/testsize"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 var seeds = flag.Uint64("seeds", uint64(testsize.Pick(1, 3)), "random systems for each fault")

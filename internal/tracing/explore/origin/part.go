@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/topology"
+	"github.com/ringctl/ringctl/internal/tracing/topology"
 )
 
 // Part is the instances of a service to which a change is confined.

@@ -8,11 +8,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/trace"
-	"github.com/ringctl/ringctl/internal/testsize"
-	"github.com/ringctl/ringctl/internal/topology"
-	"github.com/ringctl/ringctl/internal/tracetree"
-	"github.com/ringctl/ringctl/internal/tracetree/treetest"
+	"github.com/ringctl/ringctl/internal/spans/trace"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
+	"github.com/ringctl/ringctl/internal/tracing/topology"
+	"github.com/ringctl/ringctl/internal/tracing/tracetree"
+	"github.com/ringctl/ringctl/internal/tracing/tracetree/treetest"
 )
 
 // order describes one request of a shop. It passes two sidecars, one of three pods and a pool, queries the database

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/testsize"
-	"github.com/ringctl/ringctl/internal/topology"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
+	"github.com/ringctl/ringctl/internal/tracing/topology"
 )
 
 var quietHours = flag.Uint64("hours", uint64(testsize.Pick(20, 100)), "quiet hours to search for false alarms")

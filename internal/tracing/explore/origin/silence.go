@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/ringctl/ringctl/internal/topology"
+	"github.com/ringctl/ringctl/internal/tracing/topology"
 )
 
 // silences returns the services whose steady requests have ended while those of others go on. That also finds a

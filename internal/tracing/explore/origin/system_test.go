@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/trace"
-	"github.com/ringctl/ringctl/internal/topology"
-	"github.com/ringctl/ringctl/internal/tracetree"
+	"github.com/ringctl/ringctl/internal/spans/trace"
+	"github.com/ringctl/ringctl/internal/tracing/topology"
+	"github.com/ringctl/ringctl/internal/tracing/tracetree"
 )
 
 // service is a node of a random call graph.

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/topology"
-	"github.com/ringctl/ringctl/internal/tracetree"
+	"github.com/ringctl/ringctl/internal/tracing/topology"
+	"github.com/ringctl/ringctl/internal/tracing/tracetree"
 )
 
 // Trace is the little of a trace that is needed here, so that a sample with large attributes stays small.

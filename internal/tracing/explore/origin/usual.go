@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/topology"
+	"github.com/ringctl/ringctl/internal/tracing/topology"
 )
 
 // Traces that arrive together are not independent, and many systems are slow at regular times. So a change that is

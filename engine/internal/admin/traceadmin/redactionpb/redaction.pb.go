@@ -139,7 +139,7 @@ const file_redaction_proto_rawDesc = "" +
 	"\bbatch_id\x18\x01 \x01(\tR\abatchId\x12!\n" +
 	"\fjobs_created\x18\x02 \x01(\x05R\vjobsCreated2h\n" +
 	"\x10BackendScheduler\x12T\n" +
-	"\x0fSubmitRedaction\x12\x1f.tempopb.SubmitRedactionRequest\x1a .tempopb.SubmitRedactionResponseBNZLgithub.com/ringctl/ringctl/engine/internal/components/traceadmin/redactionpbb\x06proto3"
+	"\x0fSubmitRedaction\x12\x1f.tempopb.SubmitRedactionRequest\x1a .tempopb.SubmitRedactionResponseBIZGgithub.com/ringctl/ringctl/engine/internal/admin/traceadmin/redactionpbb\x06proto3"
 
 var (
 	file_redaction_proto_rawDescOnce sync.Once

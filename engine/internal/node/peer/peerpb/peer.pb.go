@@ -3577,7 +3577,7 @@ const file_peer_proto_rawDesc = "" +
 	"\x04Push\x12\x1c.ringctl.peer.v1.PushRequest\x1a\x1d.ringctl.peer.v1.PushResponse\x12F\n" +
 	"\x05Query\x12\x1d.ringctl.peer.v1.QueryRequest\x1a\x1e.ringctl.peer.v1.QueryResponse2P\n" +
 	"\aQuerier\x12E\n" +
-	"\x06RunJob\x12\x1b.ringctl.peer.v1.JobRequest\x1a\x1e.ringctl.peer.v1.QueryResponseB/Z-github.com/ringctl/ringctl/engine/peer/peerpbb\x06proto3"
+	"\x06RunJob\x12\x1b.ringctl.peer.v1.JobRequest\x1a\x1e.ringctl.peer.v1.QueryResponseB=Z;github.com/ringctl/ringctl/engine/internal/node/peer/peerpbb\x06proto3"
 
 var (
 	file_peer_proto_rawDescOnce sync.Once

@@ -731,7 +731,7 @@ const file_replica_proto_rawDesc = "" +
 	"Reconciler\x12I\n" +
 	"\x06Digest\x12\x1e.ringctl.peer.v1.DigestRequest\x1a\x1f.ringctl.peer.v1.DigestResponse\x12C\n" +
 	"\x04Keys\x12\x1c.ringctl.peer.v1.KeysRequest\x1a\x1d.ringctl.peer.v1.KeysResponse\x12F\n" +
-	"\x05Spans\x12\x1d.ringctl.peer.v1.SpansRequest\x1a\x1e.ringctl.peer.v1.SpansResponseB/Z-github.com/ringctl/ringctl/engine/peer/peerpbb\x06proto3"
+	"\x05Spans\x12\x1d.ringctl.peer.v1.SpansRequest\x1a\x1e.ringctl.peer.v1.SpansResponseB=Z;github.com/ringctl/ringctl/engine/internal/node/peer/peerpbb\x06proto3"
 
 var (
 	file_replica_proto_rawDescOnce sync.Once

@@ -705,7 +705,7 @@ const file_survey_proto_rawDesc = "" +
 	"\achanged\x18\x03 \x01(\x03R\achanged2\x9a\x01\n" +
 	"\bSurveyor\x12I\n" +
 	"\x06Survey\x12\x1e.ringctl.peer.v1.SurveyRequest\x1a\x1f.ringctl.peer.v1.SurveyResponse\x12C\n" +
-	"\x04Sums\x12\x1c.ringctl.peer.v1.SumsRequest\x1a\x1d.ringctl.peer.v1.SumsResponseB/Z-github.com/ringctl/ringctl/engine/peer/peerpbb\x06proto3"
+	"\x04Sums\x12\x1c.ringctl.peer.v1.SumsRequest\x1a\x1d.ringctl.peer.v1.SumsResponseB=Z;github.com/ringctl/ringctl/engine/internal/node/peer/peerpbb\x06proto3"
 
 var (
 	file_survey_proto_rawDescOnce sync.Once

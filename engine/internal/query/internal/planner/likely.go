@@ -1,9 +1,9 @@
 package planner
 
 import (
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/query/eval"
-	"github.com/ringctl/ringctl/engine/traceql"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/engine/internal/query/eval"
+	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
 
 // A condition on the duration or the root of a trace is no part of a [Filter], because a part of a trace may fail it

@@ -1,6 +1,6 @@
 package planner
 
-import "github.com/ringctl/ringctl/engine/traceql"
+import "github.com/ringctl/ringctl/internal/spans/traceql"
 
 // Traces Drilldown selects root spans with nestedSetParent < 0. A root of a whole trace is also a root in its own part.
 // The reverse fails only for a server span that shares its id with a client span in another part.

@@ -1978,7 +1978,7 @@ const file_tempo_proto_rawDesc = "" +
 	"\x0fSearchTagValues\x12\x1f.tempopb.SearchTagValuesRequest\x1a .tempopb.SearchTagValuesResponse0\x01\x12Z\n" +
 	"\x11SearchTagValuesV2\x12\x1f.tempopb.SearchTagValuesRequest\x1a\".tempopb.SearchTagValuesV2Response0\x01\x12N\n" +
 	"\x11MetricsQueryRange\x12\x1a.tempopb.QueryRangeRequest\x1a\x1b.tempopb.QueryRangeResponse0\x01\x12T\n" +
-	"\x13MetricsQueryInstant\x12\x1c.tempopb.QueryInstantRequest\x1a\x1d.tempopb.QueryInstantResponse0\x01B4Z2github.com/ringctl/ringctl/engine/frontend/tempopbb\x06proto3"
+	"\x13MetricsQueryInstant\x12\x1c.tempopb.QueryInstantRequest\x1a\x1d.tempopb.QueryInstantResponse0\x01BBZ@github.com/ringctl/ringctl/engine/internal/read/frontend/tempopbb\x06proto3"
 
 var (
 	file_tempo_proto_rawDescOnce sync.Once

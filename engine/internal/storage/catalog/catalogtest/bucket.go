@@ -13,7 +13,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/bucket"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
 )
 
 // Bucket stores objects in memory. It implements bucket.Bucket.

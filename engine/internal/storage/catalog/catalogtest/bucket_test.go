@@ -3,8 +3,8 @@ package catalogtest
 import (
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/bucket"
-	"github.com/ringctl/ringctl/engine/bucket/buckettest"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
+	"github.com/ringctl/ringctl/engine/internal/bucket/buckettest"
 )
 
 func TestBucket(t *testing.T) {

@@ -18,7 +18,7 @@ import (
 	"sync"
 	"syscall"
 
-	"github.com/ringctl/ringctl/engine/wal"
+	"github.com/ringctl/ringctl/engine/internal/storage/wal"
 )
 
 // sector is the unit in which a crash keeps or loses unsynced bytes.

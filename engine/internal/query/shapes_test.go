@@ -1,4 +1,4 @@
-package shapes
+package query_test
 
 import (
 	"bytes"
@@ -11,19 +11,20 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/bucket/local"
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/query/metrics"
-	"github.com/ringctl/ringctl/engine/query/querytest"
-	"github.com/ringctl/ringctl/engine/query/search"
-	"github.com/ringctl/ringctl/engine/recent"
-	"github.com/ringctl/ringctl/engine/trace"
-	"github.com/ringctl/ringctl/engine/traceql"
-	"github.com/ringctl/ringctl/internal/testsize"
+	"github.com/ringctl/ringctl/engine/internal/bucket/local"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/engine/internal/query/metrics"
+	"github.com/ringctl/ringctl/engine/internal/query/querytest"
+	"github.com/ringctl/ringctl/engine/internal/query/search"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
+	"github.com/ringctl/ringctl/engine/internal/storage/recent"
+	"github.com/ringctl/ringctl/internal/spans/trace"
+	"github.com/ringctl/ringctl/internal/spans/traceql"
+	"github.com/ringctl/ringctl/internal/testing/shapes"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
-var start = time.Unix(0, querytest.Epoch)
+var shapeStart = time.Unix(0, querytest.Epoch)
 
 // These queries reach what the ten measured ones do not, in the shapes that have it.
 var (
@@ -57,7 +58,7 @@ func must[T any](v T, err error) T {
 // A small load of each shape gives the results of the reference evaluator, wherever it is stored.
 func TestShapesAgainstReference(t *testing.T) {
 	testsize.OnlyLong(t)
-	for _, shape := range All {
+	for _, shape := range shapes.All {
 		t.Run(shape.Name, func(t *testing.T) {
 			t.Parallel()
 			spans := 6000 / shape.Divisor
@@ -65,8 +66,8 @@ func TestShapesAgainstReference(t *testing.T) {
 				spans = 2000 // the reference is slow with many keys
 			}
 			var otlp [][]byte
-			truth := shape.Generate(spans, 1, start, func(e Export) {
-				if e.Tenant == Tenant {
+			truth := shape.Generate(spans, 1, shapeStart, func(e shapes.Export) {
+				if e.Tenant == shapes.Tenant {
 					otlp = append(otlp, e.Body)
 				}
 			})
@@ -84,7 +85,7 @@ func places(t *testing.T, otlp [][]byte) map[string][]columnar.Source {
 	dir := t.TempDir()
 	bucket := must(local.Open(dir))
 	open := func(id string) *block.Block {
-		return must(block.Open(t.Context(), bucket, Tenant, id, block.OpenOptions{}))
+		return must(block.Open(t.Context(), bucket, shapes.Tenant, id, block.OpenOptions{}))
 	}
 	w := must(block.NewWriter(block.WriterOptions{GroupRows: 1500}))
 	defer w.Close()
@@ -93,11 +94,11 @@ func places(t *testing.T, otlp [][]byte) map[string][]columnar.Source {
 	for part := range slices.Chunk(otlp, (len(otlp)+2)/3) {
 		id := must(block.NewID())
 		columns := must(recent.NewColumns(slices.Concat(part...)))
-		must(w.Seal(filepath.Join(dir, Tenant, id), columns, block.SealOptions{Tenant: Tenant, ID: id}))
+		must(w.Seal(filepath.Join(dir, shapes.Tenant, id), columns, block.SealOptions{Tenant: shapes.Tenant, ID: id}))
 		inputs, out["blocks"] = append(inputs, open(id)), append(out["blocks"], open(id))
 	}
-	options := block.MergeOptions{Tenant: Tenant, ID: "merged", StripeBytes: 256 << 10}
-	must(w.Merge(t.Context(), filepath.Join(dir, Tenant, options.ID), inputs, options))
+	options := block.MergeOptions{Tenant: shapes.Tenant, ID: "merged", StripeBytes: 256 << 10}
+	must(w.Merge(t.Context(), filepath.Join(dir, shapes.Tenant, options.ID), inputs, options))
 	out["merged"] = []columnar.Source{open(options.ID)}
 	return out
 }
@@ -116,7 +117,7 @@ func traceOf(t *testing.T, otlp [][]byte, id trace.ID) *trace.Builder {
 }
 
 type checker struct {
-	truth     Truth
+	truth     shapes.Truth
 	reference *querytest.Reference
 	trace     *trace.Builder
 	searches  map[string]string // results of the reference
@@ -151,8 +152,8 @@ func (c *checker) check(t *testing.T, sources []columnar.Source) {
 }
 
 func request(text string, moved time.Duration) metrics.Request {
-	from := start.Add(moved)
-	return metrics.Request{Query: text, Start: from.UnixNano(), End: from.Add(Window).UnixNano(), Step: int64(Window / 6)}
+	from := shapeStart.Add(moved)
+	return metrics.Request{Query: text, Start: from.UnixNano(), End: from.Add(shapes.Window).UnixNano(), Step: int64(shapes.Window / 6)}
 }
 
 // search compares a search with the reference, and returns the number of traces.
@@ -218,10 +219,10 @@ func (c *checker) count(t *testing.T, sources []columnar.Source, text string) (s
 }
 
 func TestSameSeedGivesSameBytes(t *testing.T) {
-	for _, shape := range All {
+	for _, shape := range shapes.All {
 		var loads [2][]byte
 		for i := range loads {
-			shape.Generate(200, 5, start, func(e Export) { loads[i] = append(append(loads[i], e.Tenant...), e.Body...) })
+			shape.Generate(200, 5, shapeStart, func(e shapes.Export) { loads[i] = append(append(loads[i], e.Tenant...), e.Body...) })
 		}
 		if len(loads[0]) == 0 || !bytes.Equal(loads[0], loads[1]) {
 			t.Errorf("%s: got loads of %d and %d bytes, want equal ones", shape.Name, len(loads[0]), len(loads[1]))
