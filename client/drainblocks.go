@@ -9,7 +9,6 @@ import (
 
 	"github.com/ringctl/ringctl/client/internal/transport"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/cluster/holders"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 	"github.com/ringctl/ringctl/internal/support/humanize"
@@ -26,7 +25,7 @@ type drainID struct {
 func (j *drainJudge) judgeBlocks(ctx context.Context, req DrainRequest, s *DrainStatus, v *model.Snapshot) {
 	proofs, waiting := j.checkOwners(ctx, req, s, v)
 	for _, a := range v.Probes().AwayDisks() {
-		if a.Ring == holders.LiveStores && a.Partition == s.Partition && a.Needed && !a.InKafka && s.builders && !req.Force {
+		if a.Ring == ringapi.HeldByLiveStores && a.Partition == s.Partition && a.Needed && !a.InKafka && s.builders && !req.Force {
 			waiting = append(waiting, fmt.Sprintf("%s is down with spans that queries find in no block", a.Name))
 		}
 	}
@@ -108,7 +107,7 @@ func (j *drainJudge) checkOwners(ctx context.Context, req DrainRequest, s *Drain
 // hasRecordedUpload reports whether an owner has said in its ring entry that the bucket has all its spans, after its
 // partition had stopped taking any.
 func hasRecordedUpload(in *model.Instance, inactiveSince time.Time) bool {
-	h, ok := holders.Published(holders.LiveStores, &ring.Instance{Versions: in.Versions})
+	h, ok := ringapi.PublishedHolder(ringapi.HeldByLiveStores, &ring.Instance{Versions: in.Versions})
 	return ok && h.State == ringapi.HolderEmpty && in.Heartbeat.After(inactiveSince)
 }
 

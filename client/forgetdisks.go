@@ -10,7 +10,6 @@ import (
 
 	"github.com/ringctl/ringctl/client/internal/transport"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/cluster/holders"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
@@ -26,7 +25,7 @@ func (r *planViews) absentDisks(req ForgetRequest) (absent []ringapi.Absence, re
 			absent = append(absent, a)
 		}
 	}
-	names := holders.Names(absent)
+	names := ringapi.AbsentNames(absent)
 	rings, partitionRings := r.allRings()
 	return absent, slices.DeleteFunc(slices.Clone(req.IDs), func(id string) bool {
 		hasEntry := slices.ContainsFunc(rings, func(of *model.Ring) bool {
@@ -45,7 +44,7 @@ func (r *planViews) addDisks(p *Plan, absent []ringapi.Absence) {
 	disks := r.disksOfSteps(p, away)
 	for _, a := range absent {
 		disks = append(disks, a)
-		s := Step{ID: a.Name, Before: "absent, with spans " + holders.Extent(a.Holder), After: "forgotten", Written: r.Now}
+		s := Step{ID: a.Name, Before: "absent, with spans " + ringapi.HolderExtent(a.Holder), After: "forgotten", Written: r.Now}
 		s.Action, s.Ring, s.Key = Forget, a.Ring, "disk "+a.Disk
 		s.ofDisk, s.done = true, func(*model.Snapshot) (string, bool) { return "", true }
 		p.Steps = append(p.Steps, s)
@@ -77,7 +76,7 @@ func (r *planViews) disksOfSteps(p *Plan, away []ringapi.Absence) (disks []ringa
 		}
 		entry, _, _ := r.NewestInstance(key, s.ID)
 		entry.ID = s.ID
-		h, ok := holders.Published(name, &entry)
+		h, ok := ringapi.PublishedHolder(name, &entry)
 		if at := slices.IndexFunc(away, func(a ringapi.Absence) bool { return a.Disk == h.Disk }); at >= 0 &&
 			away[at].Version >= h.Version {
 			h = away[at].Holder
@@ -104,7 +103,7 @@ func (r *planViews) isUploaded(key, id string) bool {
 // checkSpans says for each disk whether forgetting it loses spans. away has all disks that do not serve.
 func (p *Plan) checkSpans(disks, away []ringapi.Absence) {
 	var gone, down []ringapi.Holder
-	p.disks.Versions = holders.GiveUp(disks).Versions
+	p.disks.Versions = ringapi.GiveUp(disks).Versions
 	for _, a := range disks {
 		if a.State == ringapi.HolderHolds || a.State == ringapi.HolderForgotten {
 			gone = append(gone, a.Holder)
@@ -117,24 +116,24 @@ func (p *Plan) checkSpans(disks, away []ringapi.Absence) {
 			down = append(down, a.Holder)
 		}
 	}
-	lost := holders.Lost(gone)
+	lost := ringapi.LostHolders(gone)
 	for _, a := range disks {
 		isThis := func(h ringapi.Holder) bool { return h.Disk == a.Disk }
 		check := Check{Name: "spans", Level: Pass, ID: a.Name, Text: "all its spans are in the bucket"}
-		switch partners := holders.Quorum(&a.Holder, slices.Concat(gone, down)); {
+		switch partners := ringapi.HolderQuorum(&a.Holder, slices.Concat(gone, down)); {
 		case !slices.ContainsFunc(gone, isThis):
 		case a.InKafka:
 			check.Text = "Kafka has all its spans"
-		case a.Ring == holders.Kafka:
-			check.Level, check.Text = Refuse, "Kafka has deleted spans "+holders.Extent(a.Holder)+"; use --force to accept that"
+		case a.Ring == ringapi.HeldByKafka:
+			check.Level, check.Text = Refuse, "Kafka has deleted spans "+ringapi.HolderExtent(a.Holder)+"; use --force to accept that"
 			p.disks.AcceptLoss = true
 		case slices.ContainsFunc(lost, isThis):
 			check.Level, check.Text = Refuse, fmt.Sprintf("it may have the last copy of spans %s; these would be lost. "+
-				"Start it with its disk, or use --force to give them up", holders.Extent(holders.Quorum(&a.Holder, gone)...))
+				"Start it with its disk, or use --force to give them up", ringapi.HolderExtent(ringapi.HolderQuorum(&a.Holder, gone)...))
 			p.disks.AcceptLoss = true
 		case partners != nil:
 			check.Level, check.Text = Warn, fmt.Sprintf("queries need %s, which may have the last copy of spans %s",
-				instancesOf(partners, gone), holders.Extent(partners...))
+				instancesOf(partners, gone), ringapi.HolderExtent(partners...))
 		default:
 			check.Text = "all its spans are in the bucket or on other replicas"
 		}

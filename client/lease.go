@@ -9,13 +9,12 @@ import (
 	"github.com/ringctl/ringctl/client/internal/cluster"
 	"github.com/ringctl/ringctl/client/internal/leases"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/cluster/lease"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
 // MaxLease is the longest duration of a lease.
-const MaxLease = lease.MaxDuration
+const MaxLease = ringapi.MaxLeaseDuration
 
 const (
 	// Concurrent callers may see each other and both withdraw. They try again up to holdTries times, after a random

@@ -1,7 +1,6 @@
 package docs_test
 
 import (
-	"os"
 	"path"
 	"regexp"
 	"strings"
@@ -83,19 +82,6 @@ func TestEveryPageIsInAnIndex(t *testing.T) {
 	for page, text := range pages {
 		if !listed[page] && !pointer.MatchString(text) {
 			t.Errorf("got no link to %s, want one in docs/README.md or docs/development/README.md", page)
-		}
-	}
-}
-
-func TestEveryPackageIsOnTheMap(t *testing.T) {
-	entries, err := os.ReadDir("../engine")
-	if err != nil {
-		t.Fatal(err)
-	}
-	text := documents(t)["../engine/README.md"]
-	for _, e := range entries {
-		if e.IsDir() && e.Name() != "internal" && !strings.Contains(text, "]("+e.Name()+")") {
-			t.Errorf("got no row for %s in engine/README.md, want one", e.Name())
 		}
 	}
 }

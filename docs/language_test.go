@@ -43,7 +43,7 @@ var paraphrases = []wording{
 }
 
 // forDevelopers matches the documents and the code that operators do not search.
-var forDevelopers = regexp.MustCompile(`_test\.go$|^\.\./(\.ci|bench|interop|engine/README|CHANGELOG|CONTRIBUTING)|` +
+var forDevelopers = regexp.MustCompile(`_test\.go$|^\.\./(\.ci|bench|interop|CHANGELOG|CONTRIBUTING)|` +
 	`^(architecture|robustness|thresholds|decisions|development|formats)`)
 
 // releasedValue is the value of the fact "leases" in JSON, which programs may compare.

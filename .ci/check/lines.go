@@ -18,9 +18,6 @@ import (
 // maxColumns bounds a line. A tab counts as one column.
 const maxColumns = 120
 
-// table has one row for each package, however long.
-const table = "internal/testing/layers/layers_test.go"
-
 // checkLines checks the Go lines that a commit does not have in any file. Comparing the text instead of the position
 // leaves a line alone when it is only moved, indented or aligned.
 func checkLines(dir, commit string) error {
@@ -78,7 +75,7 @@ func checkFile(name, source string, old map[string]bool) error {
 	for i, line := range lines {
 		// The spaces with which gofmt aligns a line depend on its neighbours, so they do not count.
 		indent := len(line) - len(strings.TrimLeft(line, "\t"))
-		if n := indent + utf8.RuneCountInString(words(line)); n > maxColumns && name != table {
+		if n := indent + utf8.RuneCountInString(words(line)); n > maxColumns {
 			report(i+1, fmt.Sprintf("%d columns; the maximum is %d", n, maxColumns))
 		}
 	}

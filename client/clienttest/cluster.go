@@ -20,7 +20,6 @@ import (
 
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
 	"github.com/ringctl/ringctl/internal/cluster/kv/gossipkv"
-	"github.com/ringctl/ringctl/internal/cluster/lease"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
@@ -67,7 +66,7 @@ type node struct {
 	stop    context.CancelFunc
 	cut     bool // disconnected from Sync
 	dead    bool
-	leases  lease.Table
+	leases  ringapi.LeaseTable
 }
 
 // Start starts the nodes and waits until they all know each other. The caller must close the cluster.

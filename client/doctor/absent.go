@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/cluster/holders"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
@@ -13,16 +12,16 @@ func replicasAbsent(p *diagnosis, r Rule) {
 	if len(needed) == 0 {
 		return
 	}
-	f := Finding{Cause: "queries need " + holders.Describe(needed), Fix: awaitRecovery}
+	f := Finding{Cause: "queries need " + ringapi.DescribeAbsences(needed), Fix: awaitRecovery}
 	for _, a := range needed {
-		f.Evidence = append(f.Evidence, a.Ring+"/"+a.Name+": spans "+holders.Extent(a.Holder))
+		f.Evidence = append(f.Evidence, a.Ring+"/"+a.Name+": spans "+ringapi.HolderExtent(a.Holder))
 	}
 	needed = slices.DeleteFunc(needed, func(a ringapi.Absence) bool { return a.State == ringapi.HolderUploaded })
 	if len(needed) > 0 {
 		f.Action = "Start them with their disks. If the disks are gone for good, forget them, which gives up the spans."
-		f.Fix = model.Command("forget", holders.Names(needed), "--everywhere")
+		f.Fix = model.Command("forget", ringapi.AbsentNames(needed), "--everywhere")
 	}
-	if len(needed) > 0 && !slices.ContainsFunc(needed, func(a ringapi.Absence) bool { return a.Ring != holders.Kafka }) {
+	if len(needed) > 0 && !slices.ContainsFunc(needed, func(a ringapi.Absence) bool { return a.Ring != ringapi.HeldByKafka }) {
 		f.Action = "Kafka has deleted these spans before they were in a block. Raise the retention of the topic, and " +
 			"accept the loss."
 	}

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ringctl/ringctl/internal/cluster/holders"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
@@ -63,7 +62,7 @@ func (s *Snapshot) hasEntryOf(a *ringapi.Absence) bool {
 	}
 	_, listed := r.Instance(a.Instance)
 	entry := s.Desc(r.Key).Instances[a.Instance]
-	return listed && holders.DiskOf(&entry) == a.Disk && !s.Probes().replacedDisks()[a.Disk]
+	return listed && ringapi.DiskOf(&entry) == a.Disk && !s.Probes().replacedDisks()[a.Disk]
 }
 
 // AbsentLines describes [Snapshot.Absent] in at most two sentences.
@@ -77,10 +76,10 @@ func (s *Snapshot) AbsentLines(ringName string) (lines []string) {
 		}
 	}
 	if len(needed) > 0 {
-		lines = append(lines, "absent: "+holders.Describe(needed)+"; queries about that time fail")
+		lines = append(lines, "absent: "+ringapi.DescribeAbsences(needed)+"; queries about that time fail")
 	}
 	if len(others) > 0 {
-		lines = append(lines, "absent: "+holders.Describe(others)+"; other replicas have these spans too")
+		lines = append(lines, "absent: "+ringapi.DescribeAbsences(others)+"; other replicas have these spans too")
 	}
 	return lines
 }
@@ -91,7 +90,7 @@ func (s *Snapshot) NeededDisks() []ringapi.Absence {
 	return slices.DeleteFunc(s.Probes().AwayDisks(), func(a ringapi.Absence) bool {
 		showsIt := slices.ContainsFunc(s.PartitionRings, func(r PartitionRing) bool {
 			p, ok := r.Partition(a.Partition)
-			return ok && a.Ring == holders.LiveStores && p.Verdict == Critical
+			return ok && a.Ring == ringapi.HeldByLiveStores && p.Verdict == Critical
 		})
 		return !a.Needed || (a.InRing && showsIt) || (!a.InRing && s.hasEntryOf(&a))
 	})
@@ -103,7 +102,7 @@ func (s *Snapshot) absenceProblems() []Reason {
 	if len(needed) == 0 {
 		return nil
 	}
-	names := holders.Names(needed)
+	names := ringapi.AbsentNames(needed)
 	return []Reason{{Code: ReasonAbsent, Verdict: Critical, Instances: names,
 		Text: "they need the absent " + JoinSome(names)}}
 }
@@ -112,7 +111,7 @@ func (s *Snapshot) absenceProblems() []Reason {
 // ingester. Queries would fail if that one stopped before the others have copied from it.
 func (s *Snapshot) recordedAbsences(r *Ring) (out []absence) {
 	for _, a := range s.Probes().AwayDisks() {
-		if a.Ring == holders.Ingesters && a.Ring == r.Name && !a.InRing && a.State != ringapi.HolderUploaded &&
+		if a.Ring == ringapi.HeldByIngesters && a.Ring == r.Name && !a.InRing && a.State != ringapi.HolderUploaded &&
 			a.Copies < r.ReplicationFactor && !s.hasEntryOf(&a) {
 			out = append(out, absence{a.Name, a.Zone, "absent, and its spans are not copied yet"})
 		}

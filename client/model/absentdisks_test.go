@@ -8,7 +8,6 @@ import (
 	"github.com/ringctl/ringctl/client/clienttest"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
-	"github.com/ringctl/ringctl/internal/cluster/holders"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
@@ -18,7 +17,7 @@ func TestOnlyAnInstanceItselfOverrulesTheDiskInAView(t *testing.T) {
 	now := time.Unix(1_700_000_000, 0)
 	disk := ringapi.Holder{Disk: "00000000000a", Ring: "ingester", Instance: "ingester-0", State: ringapi.HolderHolds}
 	ingesters := clienttest.Ring("ingester", 3, 1, now)
-	clienttest.Edit(ingesters, "ingester-0", func(i *ring.Instance) { i.Versions = holders.Marks(&disk) })
+	clienttest.Edit(ingesters, "ingester-0", func(i *ring.Instance) { i.Versions = ringapi.HolderMarks(&disk) })
 	view := model.Build(&gossip.View{From: "10.0.0.1:7946", At: now,
 		Pairs: []gossip.Pair{{Key: "collectors/ring", Codec: ring.Codec, Value: ring.EncodeValue(ingesters)}}},
 		model.Options{})
@@ -41,7 +40,7 @@ func TestOnlyAnInstanceItselfOverrulesTheDiskInAView(t *testing.T) {
 		"the instance has not registered yet": {[]*model.Process{says("ingester-0", gone)}, nil},
 	} {
 		s := model.WithProbes([]*model.Snapshot{view}, &model.Probes{Processes: c.processes}, nil, nil)[0]
-		absent, needed := holders.Names(s.Absent("")), holders.Names(s.NeededDisks())
+		absent, needed := ringapi.AbsentNames(s.Absent("")), ringapi.AbsentNames(s.NeededDisks())
 		if !slices.Equal(absent, c.want) || !slices.Equal(needed, c.want) {
 			t.Errorf("%s: got the absent disks %v and the needed disks %v, want %v", name, absent, needed, c.want)
 		}

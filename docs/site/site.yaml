@@ -55,7 +55,6 @@ nav:
   - For developers:
       - development/README.md
       - architecture.md
-      - project/engine/README.md
       - project/CONTRIBUTING.md
       - robustness.md
       - project/bench/RESULTS.md

@@ -12,7 +12,6 @@ import (
 
 	"github.com/ringctl/ringctl/client/internal/transport"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/cluster/lease"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
@@ -73,7 +72,7 @@ func (s valueLeases) Apply(ctx context.Context, req ringapi.NodeRequest) ([]mode
 				return nil, fmt.Errorf("the stored leases are invalid: %w", err)
 			}
 		}
-		if leases, err = lease.Apply(leases, req, s.now()); err != nil || req == (ringapi.NodeRequest{}) {
+		if leases, err = ringapi.ApplyToLeases(leases, req, s.now()); err != nil || req == (ringapi.NodeRequest{}) {
 			return nil, err
 		}
 		return json.Marshal(leases)

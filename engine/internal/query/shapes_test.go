@@ -127,17 +127,17 @@ func (c *checker) check(t *testing.T, sources []columnar.Source) {
 	for _, q := range c.truth.Queries() {
 		got := 0
 		switch q.Kind {
-		case Search:
-			got = min(c.search(t, sources, q.Text), SearchLimit)
-		case Lookup:
+		case shapes.Search:
+			got = min(c.search(t, sources, q.Text), shapes.SearchLimit)
+		case shapes.Lookup:
 			got = c.lookUp(t, sources)
-		case Count:
+		case shapes.Count:
 			got = c.count(t, sources, q.Text)
-		case Compare:
+		case shapes.Compare:
 			for _, moved := range []time.Duration{0, 7 * time.Minute} { // the second run uses what the first has kept
 				c.reference.CheckCompare(t, sources, request(q.Text, moved), 10_000)
 			}
-		case Tags:
+		case shapes.Tags:
 		}
 		if got != q.Want {
 			t.Errorf("%s: counted %d, want %d", q.Name, got, q.Want)

@@ -3,7 +3,6 @@ package traceadmin
 import (
 	"context"
 
-	"github.com/ringctl/ringctl/internal/cluster/holders"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 	"github.com/ringctl/ringctl/internal/spans/traceapi"
 )
@@ -57,5 +56,5 @@ func (a *API) giveUpDisks(ctx context.Context, name string) (losses []traceapi.L
 	if len(disks) == 0 {
 		return nil, nil
 	}
-	return losses, a.Disks.Forget(ctx, holders.GiveUp(disks))
+	return losses, a.Disks.Forget(ctx, ringapi.GiveUp(disks))
 }

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/engine/internal/bucket/diskspace"
 	"github.com/ringctl/ringctl/engine/internal/node/membership"
-	"github.com/ringctl/ringctl/engine/internal/storage/identity"
 	"github.com/ringctl/ringctl/engine/internal/upkeep/backup"
 	"github.com/ringctl/ringctl/engine/internal/upkeep/retention"
 )
@@ -35,7 +35,7 @@ func (w *bucketWatch) during(ctx context.Context, work func(context.Context) err
 func (w *bucketWatch) update(ctx context.Context) {
 	e := w.e
 	if !w.hasID { // a backup names its source by it
-		_, err := identity.Ensure(ctx, e.bucket, time.Now())
+		_, err := bucket.EnsureClusterID(ctx, e.bucket, time.Now())
 		w.hasID = err == nil
 	}
 	if last, err := backup.LastGood(ctx, e.bucket); err == nil {

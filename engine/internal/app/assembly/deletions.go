@@ -14,7 +14,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
 	"github.com/ringctl/ringctl/engine/internal/storage/recent"
 	"github.com/ringctl/ringctl/engine/internal/storage/tracemarks"
-	"github.com/ringctl/ringctl/engine/internal/upkeep/cleanupload"
+	"github.com/ringctl/ringctl/engine/internal/upkeep/compactor"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/support/clock"
@@ -31,7 +31,7 @@ func (e *Engine) uploadBlock(ctx context.Context, tenantID, dir string, m *block
 	if err != nil && (marks == nil || !errors.Is(err, tracemarks.ErrDamaged)) {
 		return fmt.Errorf("check which traces are deleted: %w", err)
 	}
-	return cleanupload.Upload(ctx, e.bucket, dir, m, marks.Deleted())
+	return compactor.UploadWithout(ctx, e.bucket, dir, m, marks.Deleted())
 }
 
 // isBehind reports whether a block that the backend worker has not examined was sealed before uploads knew a deletion.

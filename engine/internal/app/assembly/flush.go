@@ -15,9 +15,8 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/admin/traceadmin"
 	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
-	"github.com/ringctl/ringctl/engine/internal/storage/identity"
-	"github.com/ringctl/ringctl/internal/cluster/holders"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 	"github.com/ringctl/ringctl/internal/spans/tenant"
@@ -52,7 +51,7 @@ func (f *flusher) Flush(ctx context.Context, req *peerpb.FlushRequest) (*peerpb.
 		return nil, status.Errorf(codes.FailedPrecondition,
 			"target %s does not know the replicas; name a query-frontend, querier or distributor", f.e.cfg.Target)
 	}
-	response.ClusterIds, _ = identity.Ensure(ctx, f.e.bucket, time.Now()) // a full disk must not prevent a backup
+	response.ClusterIds, _ = bucket.EnsureClusterID(ctx, f.e.bucket, time.Now()) // a full disk must not prevent a backup
 	ctx, cancel := context.WithTimeout(ctx, time.Duration(req.GetWaitMillis())*time.Millisecond)
 	defer cancel()
 	response.Missing = f.flushCluster(ctx)
@@ -94,7 +93,7 @@ func (f *flusher) flushCluster(ctx context.Context) (missing []string) {
 	for _, a := range f.e.absentReplicas() {
 		if a.Needed && !a.InRing && !a.InKafka && a.State != ringapi.HolderUploaded {
 			run("recent spans that only "+a.Name+" has", func() error {
-				return errors.New("it is absent, with spans " + holders.Extent(a.Holder))
+				return errors.New("it is absent, with spans " + ringapi.HolderExtent(a.Holder))
 			})
 		}
 	}

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/engine/internal/bucket/gcs"
-	"github.com/ringctl/ringctl/engine/internal/bucket/lifecycle"
 	"github.com/ringctl/ringctl/engine/internal/bucket/s3"
 	"github.com/ringctl/ringctl/internal/spans/tenant"
 	"github.com/ringctl/ringctl/internal/support/clock"
@@ -19,7 +19,7 @@ const lifecyclePoll = 12 * time.Hour
 // managers of the account.
 func (e *Engine) watchLifecycle(ctx context.Context) error {
 	for {
-		var rules []lifecycle.Rule
+		var rules []bucket.LifecycleRule
 		var root string
 		var err error
 		switch c := &e.cfg.Storage.Trace; c.Backend {

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ringctl/ringctl/internal/cluster/holders"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
@@ -49,9 +48,9 @@ func (e *Engine) giveUp(w http.ResponseWriter, req *http.Request, name string) {
 		http.Error(w, "no absent replica has this name; see: ringctl status", http.StatusNotFound)
 		return
 	}
-	if err := e.register.Forget(req.Context(), holders.GiveUp(absent)); err != nil {
+	if err := e.register.Forget(req.Context(), ringapi.GiveUp(absent)); err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
 		return
 	}
-	fmt.Fprintln(textResponse(w), "forgotten:", holders.Describe(absent))
+	fmt.Fprintln(textResponse(w), "forgotten:", ringapi.DescribeAbsences(absent))
 }

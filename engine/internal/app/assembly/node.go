@@ -13,7 +13,6 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/app/config"
 	"github.com/ringctl/ringctl/engine/internal/node/peer"
 	"github.com/ringctl/ringctl/engine/internal/write/receiver"
-	"github.com/ringctl/ringctl/internal/cluster/lease"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 	"github.com/ringctl/ringctl/internal/spans/tenant"
 )
@@ -24,7 +23,7 @@ const witnessTimeout = 1500 * time.Millisecond
 // serveNode describes this process to ringctl on the HTTP and gossip ports. Only the gossip port grants leases, because
 // its callers may change the rings anyway.
 func (e *Engine) serveNode() {
-	var leases lease.Table
+	var leases ringapi.LeaseTable
 	settings := e.publicSettings(&e.cfg)
 	e.mux.HandleFunc("GET "+ringapi.PathNode, func(w http.ResponseWriter, _ *http.Request) {
 		writeJSON(w, e.describeNode(settings, leases.List(time.Now())))

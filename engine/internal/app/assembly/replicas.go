@@ -13,7 +13,6 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/node/membership"
 	"github.com/ringctl/ringctl/engine/internal/node/peer"
 	"github.com/ringctl/ringctl/engine/internal/query"
-	"github.com/ringctl/ringctl/engine/internal/replication/ingester"
 	"github.com/ringctl/ringctl/engine/internal/replication/livestore"
 	"github.com/ringctl/ringctl/engine/internal/replication/register"
 	"github.com/ringctl/ringctl/engine/internal/replication/replica"
@@ -60,7 +59,7 @@ func (e *Engine) openIngester() error {
 	r := e.newReplica(config.TargetIngester, peer.RoleIngester, e.cfg.Ingester.Recent, store,
 		replica.NewPlacement(instance.Ring, nil), func() uint64 { return instance.Ring().OwnersHash() }, nil, nil)
 	e.keepRecord(config.TargetIngester, instance, register.OwnConfig{Replica: r, Pushed: store, Done: drainedOf(instance)})
-	e.addReplica(config.TargetIngester, peer.RoleIngester, r, ingester.New(r, instance))
+	e.addReplica(config.TargetIngester, peer.RoleIngester, r, replica.NewIngester(r, instance))
 	e.ready.add("spans of other ingesters", r.CaughtUp)
 	e.handovers = append(e.handovers, e.handOverIngester(instance))
 	e.services = append(e.services, e.flushWhileReadOnly(instance, store))

@@ -14,7 +14,6 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/bucket/gcs"
 	"github.com/ringctl/ringctl/engine/internal/bucket/local"
 	"github.com/ringctl/ringctl/engine/internal/bucket/s3"
-	"github.com/ringctl/ringctl/engine/internal/storage/identity"
 	"github.com/ringctl/ringctl/engine/internal/upkeep/backup"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
 	"github.com/ringctl/ringctl/internal/spans/tenant"
@@ -65,14 +64,14 @@ func (e *Engine) readIdentity(ctx context.Context) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, outageTimeout)
 	defer cancel()
-	ids, err := identity.Ensure(ctx, e.bucket, time.Now())
+	ids, err := bucket.EnsureClusterID(ctx, e.bucket, time.Now())
 	if err != nil {
 		e.log.Warn("cannot read or write the ID of the cluster in the bucket; only the label keeps other clusters out",
 			"err", err)
 		return
 	}
 	e.cfg.Memberlist.Identity = &gossip.Identity{IDs: ids, Shared: e.cfg.Storage.Trace.Backend != "local",
-		Reread: func(ctx context.Context) ([]string, error) { return identity.List(ctx, e.bucket) }}
+		Reread: func(ctx context.Context) ([]string, error) { return bucket.ClusterIDs(ctx, e.bucket) }}
 }
 
 // takesSpans reports whether the process is on the write path.

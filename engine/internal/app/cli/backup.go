@@ -23,7 +23,6 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/app/machine"
 	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
-	"github.com/ringctl/ringctl/engine/internal/storage/identity"
 	"github.com/ringctl/ringctl/engine/internal/upkeep/backup"
 	"github.com/ringctl/ringctl/internal/support/humanize"
 )
@@ -332,7 +331,7 @@ func (b *backupCommand) flush(ctx context.Context, cfg *config.Config, src bucke
 			"the running tempod, name its gRPC port with --node, or use --bucket-only if tempod is stopped: %s",
 			node, status.Convert(err).Message())}, nil
 	}
-	ids, err := identity.List(ctx, src)
+	ids, err := bucket.ClusterIDs(ctx, src)
 	if theirs := response.GetClusterIds(); err == nil && len(theirs) > 0 && !slices.Contains(ids, theirs[0]) {
 		err = fmt.Errorf("the tempod at %s uses another bucket than these flags name; give this command the same "+
 			"--config.file and --data.dir", node)

@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/ringctl/ringctl/engine/internal/bucket/lifecycle"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
 )
 
 // LifecycleRules returns the rules that delete current objects by their age. Not for use outside this module.
-func LifecycleRules(ctx context.Context, c Config) ([]lifecycle.Rule, error) {
+func LifecycleRules(ctx context.Context, c Config) ([]bucket.LifecycleRule, error) {
 	a, err := newAPI(ctx, &c)
 	if err != nil {
 		return nil, err
@@ -30,7 +30,7 @@ func LifecycleRules(ctx context.Context, c Config) ([]lifecycle.Rule, error) {
 	if err := a.get(ctx, a.host+strings.TrimSuffix(a.objects, "/o")+"?fields=lifecycle", &described); err != nil {
 		return nil, fmt.Errorf("read the lifecycle rules of bucket %q: %w", c.Bucket, err)
 	}
-	var rules []lifecycle.Rule
+	var rules []bucket.LifecycleRule
 	for i, r := range described.Lifecycle.Rule {
 		when := r.Condition
 		onlyOldVersions := when.NumNewerVersions > 0 || (when.IsLive != nil && !*when.IsLive)
@@ -39,7 +39,7 @@ func LifecycleRules(ctx context.Context, c Config) ([]lifecycle.Rule, error) {
 		}
 		for _, prefix := range orAny(when.MatchesPrefix) {
 			for _, suffix := range orAny(when.MatchesSuffix) {
-				rules = append(rules, lifecycle.Rule{Name: fmt.Sprint(i + 1), Days: *when.Age, Prefix: prefix, Suffix: suffix})
+				rules = append(rules, bucket.LifecycleRule{Name: fmt.Sprint(i + 1), Days: *when.Age, Prefix: prefix, Suffix: suffix})
 			}
 		}
 	}

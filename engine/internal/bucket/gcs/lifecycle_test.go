@@ -7,7 +7,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/internal/bucket/lifecycle"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
 )
 
 func TestLifecycleRulesAreThoseThatDeleteCurrentObjects(t *testing.T) {
@@ -22,7 +22,7 @@ func TestLifecycleRulesAreThoseThatDeleteCurrentObjects(t *testing.T) {
 	server := httptest.NewServer(mux)
 	defer server.Close()
 	got, err := LifecycleRules(t.Context(), Config{Bucket: "traces", Endpoint: server.URL, Insecure: true})
-	want := []lifecycle.Rule{
+	want := []bucket.LifecycleRule{
 		{Name: "1", Days: 7, Prefix: "a/"}, {Name: "1", Days: 7, Prefix: "b/"}, {Name: "4", Suffix: ".log"},
 	}
 	if err != nil || !slices.Equal(got, want) {

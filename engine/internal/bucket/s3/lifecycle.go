@@ -8,11 +8,11 @@ import (
 	"github.com/minio/minio-go/v7"
 	s3rules "github.com/minio/minio-go/v7/pkg/lifecycle"
 
-	"github.com/ringctl/ringctl/engine/internal/bucket/lifecycle"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
 )
 
 // LifecycleRules returns the rules that apply to objects with the configured tags. Not for use outside this module.
-func LifecycleRules(ctx context.Context, c Config) ([]lifecycle.Rule, error) {
+func LifecycleRules(ctx context.Context, c Config) ([]bucket.LifecycleRule, error) {
 	b, err := Open(ctx, c)
 	if err != nil {
 		return nil, err
@@ -25,7 +25,7 @@ func LifecycleRules(ctx context.Context, c Config) ([]lifecycle.Rule, error) {
 		return nil, b.wrapError(ctx, "read the lifecycle rules of", "", err)
 	}
 	lacks := func(tag s3rules.Tag) bool { return tag.Key != "" && b.put.UserTags[tag.Key] != tag.Value }
-	var rules []lifecycle.Rule
+	var rules []bucket.LifecycleRule
 	for _, r := range all.Rules {
 		filter := r.RuleFilter
 		if r.Status != "Enabled" || lacks(filter.Tag) || slices.ContainsFunc(filter.And.Tags, lacks) {
@@ -36,7 +36,7 @@ func LifecycleRules(ctx context.Context, c Config) ([]lifecycle.Rule, error) {
 				days = 0
 			}
 			prefix := r.Prefix + filter.Prefix + filter.And.Prefix // at most one is set
-			rules = append(rules, lifecycle.Rule{Name: r.ID, Days: int(days), Prefix: prefix})
+			rules = append(rules, bucket.LifecycleRule{Name: r.ID, Days: int(days), Prefix: prefix})
 		}
 		if e := r.Expiration; e.Days > 0 || !e.Date.IsZero() {
 			add(e.Days, e.Date.Time)

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/internal/bucket/lifecycle"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/engine/internal/bucket/s3"
 )
 
@@ -31,7 +31,7 @@ func TestLifecycleRulesAreThoseThatTakeObjects(t *testing.T) {
 	defer server.Close()
 	got, err := s3.LifecycleRules(t.Context(), s3.Config{Bucket: "traces", Endpoint: server.Listener.Addr().String(),
 		Region: "r", AccessKey: "a", SecretKey: "s", Insecure: true, Tags: &map[string]string{"team": "a"}})
-	want := []lifecycle.Rule{{Name: "all", Days: 7}, {Name: "ours", Days: 7, Prefix: "p/"}, {Name: "cold", Days: 30}}
+	want := []bucket.LifecycleRule{{Name: "all", Days: 7}, {Name: "ours", Days: 7, Prefix: "p/"}, {Name: "cold", Days: 30}}
 	if err != nil || !slices.Equal(got, want) {
 		t.Errorf("got %+v, %v; want %+v", got, err, want)
 	}

@@ -24,7 +24,6 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/storage/recent"
 	"github.com/ringctl/ringctl/engine/internal/storage/tracemarks"
 	"github.com/ringctl/ringctl/engine/internal/upkeep/backendworker"
-	"github.com/ringctl/ringctl/engine/internal/upkeep/cleanupload"
 	"github.com/ringctl/ringctl/engine/internal/upkeep/compactor"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/internal/testing/testsize"
@@ -85,7 +84,7 @@ func (s *storageStack) restart() {
 		if err != nil {
 			return err
 		}
-		return cleanupload.Upload(ctx, s.bucket, dir, m, marks.Deleted())
+		return compactor.UploadWithout(ctx, s.bucket, dir, m, marks.Deleted())
 	}
 	s.store, err = recent.Open(recent.Config{Dir: filepath.Join(s.dir, "ingester"), Upload: upload}, log, nil)
 	s.must(err)

@@ -7,7 +7,6 @@ import (
 
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/cluster/holders"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
@@ -48,7 +47,7 @@ func recordsOf(name string, views []*model.Snapshot) (all []ringapi.Holder) {
 		}
 		for i := range v.Rings {
 			if in, ok := v.Rings[i].Instance(name); ok {
-				h, _ := holders.Published(v.Rings[i].Name, &ring.Instance{Versions: in.Versions})
+				h, _ := ringapi.PublishedHolder(v.Rings[i].Name, &ring.Instance{Versions: in.Versions})
 				all = append(all, h)
 			}
 		}
@@ -61,7 +60,7 @@ func (w *world) loseSpansOf(records []ringapi.Holder) {
 	lost(slices.DeleteFunc(slices.Clone(w.model.spans), func(s *span) bool {
 		isListed := !s.uploadedAt.IsZero() && time.Since(s.uploadedAt) > w.layout.waits().listed()
 		return isListed || !slices.ContainsFunc(records, func(h ringapi.Holder) bool {
-			return holders.Overlaps(&h, s.start, s.start)
+			return ringapi.HolderOverlaps(&h, s.start, s.start)
 		})
 	}))
 }
@@ -81,8 +80,8 @@ func (w *world) giveUp(step) {
 	}
 	needed := s.NeededDisks()
 	if len(needed) > 0 {
-		w.note("  the doctor names %s", holders.Describe(needed))
-		w.forgetNames(holders.Names(needed))
+		w.note("  the doctor names %s", ringapi.DescribeAbsences(needed))
+		w.forgetNames(ringapi.AbsentNames(needed))
 	}
 	w.promises.wiped, w.promises.needsOperator = nil, false
 	w.reassess()

@@ -12,7 +12,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/ringctl/ringctl/engine/internal/admin/ringadmin"
-	"github.com/ringctl/ringctl/internal/cluster/lease"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
@@ -46,7 +45,7 @@ func (n *node) ringSettings() string {
 }
 
 func (n *node) describeAsTempod(mux *http.ServeMux) {
-	var leases lease.Table
+	var leases ringapi.LeaseTable
 	describe := func(granted []ringapi.Lease) ringapi.Node {
 		report := ringapi.Node{Product: "tempod", Instances: []string{n.Name}, Settings: n.ringSettings(), Leases: granted}
 		if n.unready.Load() {

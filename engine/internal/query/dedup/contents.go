@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/internal/columnar"
-	"github.com/ringctl/ringctl/engine/internal/columnar/namesakes"
 	"github.com/ringctl/ringctl/engine/internal/columnar/readplan"
 	"github.com/ringctl/ringctl/engine/internal/query/eval"
 	"github.com/ringctl/ringctl/engine/internal/support/budget"
@@ -59,7 +58,7 @@ func (b *spanBatch) takeStoredContents(ctx context.Context, run Runner, wanted s
 }
 
 // setContents reads the contents of some spans of each part.
-func (b *spanBatch) setContents(ctx context.Context, run Runner, wanted spansByPart, read namesakes.Reader) error {
+func (b *spanBatch) setContents(ctx context.Context, run Runner, wanted spansByPart, read columnar.ContentReader) error {
 	if wanted.isEmpty() {
 		return nil
 	}
@@ -68,7 +67,7 @@ func (b *spanBatch) setContents(ctx context.Context, run Runner, wanted spansByP
 	return run(len(b.parts), func(i int) error { return b.parts[i].seg.setContents(ctx, wanted[i], read) })
 }
 
-func (p *segment) setContents(ctx context.Context, spans []*placedSpan, read namesakes.Reader) error {
+func (p *segment) setContents(ctx context.Context, spans []*placedSpan, read columnar.ContentReader) error {
 	if len(spans) == 0 {
 		return nil
 	}

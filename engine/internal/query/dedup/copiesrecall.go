@@ -7,7 +7,6 @@ import (
 	"sync"
 
 	"github.com/ringctl/ringctl/engine/internal/columnar"
-	"github.com/ringctl/ringctl/engine/internal/columnar/recall"
 )
 
 // A long range has more trace ids than a cache holds, and with replicas or late spans nearly as many shared traces.
@@ -62,7 +61,7 @@ func (c *divider) compareOrRecall(
 }
 
 // attempts holds a channel that is closed when the comparison of a group ends.
-const attempts recall.Kind[chan struct{}] = "attempt"
+const attempts columnar.ResultKind[chan struct{}] = "attempt"
 
 // shareDivision is shareAttempt for all steps of a division by tokens. A replica that stands in for another one has no
 // result for these tokens yet, and gets all queries of a dashboard at once.
@@ -77,7 +76,7 @@ func (c *divider) shareDivision(ctx context.Context, segments []*segment) (end f
 // shareAttempt waits if another query is comparing the same group. Otherwise it lets later queries wait until the
 // caller calls end. After a new block, all panels of a dashboard would else do the same work at once, and so would each
 // query that arrives before they finish.
-func shareAttempt(ctx context.Context, slot recall.Slot[chan struct{}]) (end func()) {
+func shareAttempt(ctx context.Context, slot columnar.ResultSlot[chan struct{}]) (end func()) {
 	if other, ok := slot.Get(); ok {
 		select {
 		case <-other: // it has failed, or its result is gone

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/internal/columnar"
-	"github.com/ringctl/ringctl/engine/internal/columnar/namesakes"
 )
 
 // spansByPart lists some spans of a batch for each of its parts.
@@ -27,7 +26,7 @@ func (b *spanBatch) separateCrowded(ctx context.Context, run Runner) error {
 		return err
 	}
 	crowded, _ = b.crowdedSpans()
-	return b.setContents(ctx, run, crowded, new(namesakes.Numbers).Contents)
+	return b.setContents(ctx, run, crowded, new(columnar.ContentNumbers).Contents)
 }
 
 // crowdedSpans returns all spans of the crowded traces, and the ascending indexes of these.
@@ -35,7 +34,7 @@ func (b *spanBatch) crowdedSpans() (out spansByPart, indexes []int) {
 	out = make(spansByPart, len(b.parts))
 	for i, index := range b.indexes {
 		spans := b.trace(i)
-		if !namesakes.Crowded(len(spans), func(k int) uint64 { return spans[k].id }) {
+		if !columnar.Crowded(len(spans), func(k int) uint64 { return spans[k].id }) {
 			continue
 		}
 		indexes = append(indexes, index)
@@ -46,9 +45,9 @@ func (b *spanBatch) crowdedSpans() (out spansByPart, indexes []int) {
 	return out, indexes
 }
 
-// addStarts replaces the ids of spans by their [namesakes.Key].
+// addStarts replaces the ids of spans by their [columnar.NamesakeKey].
 func (x segmentTraces) addStarts(ctx context.Context, spans []*placedSpan) error {
 	return x.readInts(ctx, columnar.KeyStart, spans, func(s *placedSpan, start int64) {
-		s.id = namesakes.Key(s.id, start)
+		s.id = columnar.NamesakeKey(s.id, start)
 	})
 }

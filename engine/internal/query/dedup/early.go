@@ -8,7 +8,6 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"github.com/ringctl/ringctl/engine/internal/columnar"
-	"github.com/ringctl/ringctl/engine/internal/columnar/recall"
 )
 
 // A head that holds copies of old spans shares its time with all blocks, and each query would compare it with all of
@@ -24,7 +23,7 @@ type earlyCopies struct {
 	rows  []columnar.Bitmap
 }
 
-const earlyResults recall.Kind[*earlyCopies] = "early copies"
+const earlyResults columnar.ResultKind[*earlyCopies] = "early copies"
 
 // canRecallEarly reports whether dropEarlyCopies can compare some growing segments with the finished ones of a group.
 func (c *divider) canRecallEarly(d *division, group, growing []*segment) bool {

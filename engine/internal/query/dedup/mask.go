@@ -11,7 +11,6 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"github.com/ringctl/ringctl/engine/internal/columnar"
-	"github.com/ringctl/ringctl/engine/internal/columnar/recall"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
@@ -37,10 +36,10 @@ func (c *divider) maskAll(ctx context.Context, segments []*segment, ranges []IDR
 }
 
 // tokenMasks holds the rows with some tokens, because hashing every trace id takes longer than most queries.
-const tokenMasks recall.Kind[columnar.Bitmap] = "tokens"
+const tokenMasks columnar.ResultKind[columnar.Bitmap] = "tokens"
 
 func (c *divider) maskTo(ctx context.Context, p *segment, tokens tokenSet, ranges []IDRange) error {
-	var slot recall.Slot[columnar.Bitmap]
+	var slot columnar.ResultSlot[columnar.Bitmap]
 	if ranges == nil {
 		slot = tokenMasks.In(p.seg, tokens.key(), c.Tenant)
 	}

@@ -10,7 +10,6 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/columnar"
 	"github.com/ringctl/ringctl/engine/internal/columnar/readplan"
-	"github.com/ringctl/ringctl/engine/internal/columnar/recall"
 )
 
 // Which traces some segments share depends only on the segments, and which spans only on their live rows. The queries
@@ -32,21 +31,21 @@ var lastSerial atomic.Uint64
 
 // The results that segments keep.
 const (
-	serials    recall.Kind[uint64]            = "serial"
-	sharings   recall.Kind[*sharing]          = "shared"
-	overlaps   recall.Kind[*overlap]          = "overlap"
-	maskedRows recall.Kind[[]columnar.Bitmap] = "copies"
+	serials    columnar.ResultKind[uint64]            = "serial"
+	sharings   columnar.ResultKind[*sharing]          = "shared"
+	overlaps   columnar.ResultKind[*overlap]          = "overlap"
+	maskedRows columnar.ResultKind[[]columnar.Bitmap] = "copies"
 )
 
 // groupSlot returns the place for a result of a group. There is none if a segment may still change. inputs returns what
 // else the result depends on; it may be nil.
-func groupSlot[V any](ctx context.Context, kind recall.Kind[V], group []*segment, inputs func() string) recall.Slot[V] {
+func groupSlot[V any](ctx context.Context, kind columnar.ResultKind[V], group []*segment, inputs func() string) columnar.ResultSlot[V] {
 	var key []byte
 	for _, p := range group {
 		slot := serials.In(p.seg)
 		serial, known := slot.Get()
 		if !slot.Exists() {
-			return recall.Slot[V]{}
+			return columnar.ResultSlot[V]{}
 		} else if !known {
 			serial = lastSerial.Add(1)
 			slot.Put(ctx, serial, 0)
@@ -54,7 +53,7 @@ func groupSlot[V any](ctx context.Context, kind recall.Kind[V], group []*segment
 		key = binary.AppendUvarint(key, serial)
 	}
 	if key == nil {
-		return recall.Slot[V]{}
+		return columnar.ResultSlot[V]{}
 	}
 	if inputs != nil {
 		key = append(append(key, 0), inputs()...) // no serial is 0

@@ -1,8 +1,8 @@
 package eval
 
-import "github.com/ringctl/ringctl/engine/internal/columnar/recall"
+import "github.com/ringctl/ringctl/engine/internal/columnar"
 
-const untyped recall.Kind[any] = "any"
+const untyped columnar.ResultKind[any] = "any"
 
 // Recall returns the value that Remember kept for the segment, or nil.
 //

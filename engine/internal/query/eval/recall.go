@@ -2,7 +2,6 @@ package eval
 
 import (
 	"github.com/ringctl/ringctl/engine/internal/columnar"
-	"github.com/ringctl/ringctl/engine/internal/columnar/recall"
 	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
 
@@ -34,7 +33,7 @@ func withRecall(c *comparison, operand traceql.Type) Condition {
 // Segment returns the segment of the scan.
 func (s *Scan) Segment() columnar.Segment { return s.seg }
 
-const matches recall.Kind[*matchingRows] = "rows"
+const matches columnar.ResultKind[*matchingRows] = "rows"
 
 // Share implements [Condition].
 func (c *recalled) Share(s *Scan) (float64, error) {

@@ -7,7 +7,6 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/columnar"
 	"github.com/ringctl/ringctl/engine/internal/columnar/readplan"
-	"github.com/ringctl/ringctl/engine/internal/columnar/recall"
 	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/engine/internal/query/dedup"
 	"github.com/ringctl/ringctl/engine/internal/support/gap"
@@ -75,13 +74,13 @@ func (q *Query) openTraces(
 }
 
 // openLists holds the open traces of a segment.
-const openLists recall.Kind[[]trace.ID] = "open"
+const openLists columnar.ResultKind[[]trace.ID] = "open"
 
 func openInSource(
 	ctx context.Context, source columnar.Source, within query.Times, before int64,
 ) (_ []trace.ID, err error) {
 	defer panics.Recover(&err)
-	slotOf := func(segment columnar.Segment) recall.Slot[[]trace.ID] {
+	slotOf := func(segment columnar.Segment) columnar.ResultSlot[[]trace.ID] {
 		if segment.Info().Start > before { // no start is early, so the list is the same for any such time
 			return openLists.In(segment)
 		}

@@ -9,7 +9,6 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/columnar"
 	"github.com/ringctl/ringctl/engine/internal/columnar/readplan"
-	"github.com/ringctl/ringctl/engine/internal/columnar/recall"
 	"github.com/ringctl/ringctl/engine/internal/query/dedup"
 	"github.com/ringctl/ringctl/engine/internal/query/eval"
 	"github.com/ringctl/ringctl/internal/spans/trace"
@@ -19,14 +18,14 @@ import (
 // sizeCompared is the estimated memory of a row in compare().
 const sizeCompared = 192
 
-const extracts recall.Kind[*extract] = "compare"
+const extracts columnar.ResultKind[*extract] = "compare"
 
 // extractSlot returns the place of a unit's extract. That depends only on the pipeline, because a user of Traces
 // Drilldown tries one selection after the other.
-func (p *Plan) extractSlot(u *dedup.Unit) recall.Slot[*extract] {
+func (p *Plan) extractSlot(u *dedup.Unit) columnar.ResultSlot[*extract] {
 	c := p.comparison()
 	if c == nil {
-		return recall.Slot[*extract]{}
+		return columnar.ResultSlot[*extract]{}
 	}
 	seg, rows := u.Recaller()
 	return extracts.In(seg, strconv.FormatBool(p.weighted), c.extractKey, rows)
@@ -80,7 +79,7 @@ func (c *comparison) run(
 }
 
 // readAndCount reads and counts one attribute after the other, and leaves the extract in a slot if it is small.
-func (u *comparedUnit) readAndCount(c *comparison, rows columnar.Bitmap, slot recall.Slot[*extract]) error {
+func (u *comparedUnit) readAndCount(c *comparison, rows columnar.Bitmap, slot columnar.ResultSlot[*extract]) error {
 	s, size := u.s, sizeExtractedRow*rows.Count()
 	keep := slot.Exists() && c.recount == nil && 10*size <= maxExtract(s.Info)
 	x, err := u.readRows(u.counter.p, rows, !keep)

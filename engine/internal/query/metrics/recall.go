@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/internal/columnar"
-	"github.com/ringctl/ringctl/engine/internal/columnar/recall"
 	"github.com/ringctl/ringctl/engine/internal/query/dedup"
 	"github.com/ringctl/ringctl/engine/internal/query/eval"
 	"github.com/ringctl/ringctl/engine/internal/support/budget"
@@ -22,13 +21,13 @@ type recalled struct {
 	stats     eval.Stats
 }
 
-const results recall.Kind[*recalled] = "metrics"
+const results columnar.ResultKind[*recalled] = "metrics"
 
 // resultSlot returns the place of a unit's result. It has one if all its spans are within the range.
-func (p *Plan) resultSlot(u *dedup.Unit) recall.Slot[*recalled] {
+func (p *Plan) resultSlot(u *dedup.Unit) columnar.ResultSlot[*recalled] {
 	info := u.Info()
 	if info.Start <= p.v.start || info.End > p.v.stamp(p.v.n-1) || p.comparison() != nil {
-		return recall.Slot[*recalled]{}
+		return columnar.ResultSlot[*recalled]{}
 	}
 	seg, rows := u.Recaller()
 	return results.In(seg, fmt.Sprint(p.stepsKey(), p.exemplarsOf(u), p.summarizedOf(u)), p.req.Query, rows)
@@ -65,7 +64,7 @@ const (
 )
 
 // remember keeps a result unless it is too large.
-func (p *Plan) remember(ctx context.Context, slot recall.Slot[*recalled], info *columnar.Info, r *Result) {
+func (p *Plan) remember(ctx context.Context, slot columnar.ResultSlot[*recalled], info *columnar.Info, r *Result) {
 	large := func(f FunctionResult) bool { return len(f.Series) > max(fewSeries, info.Rows/minSpansPerSeries) }
 	if !slot.Accepts(ctx) || slices.ContainsFunc(r.Functions, large) {
 		return

@@ -20,7 +20,6 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/columnar"
 	"github.com/ringctl/ringctl/engine/internal/columnar/readplan"
-	"github.com/ringctl/ringctl/engine/internal/columnar/recall"
 	"github.com/ringctl/ringctl/engine/internal/query/eval"
 	"github.com/ringctl/ringctl/engine/internal/support/budget"
 )
@@ -90,7 +89,7 @@ const maxHours = 1 << 13
 
 var errScattered = errors.New("the spans start in too many different hours")
 
-const extents recall.Kind[Extent] = "extent"
+const extents columnar.ResultKind[Extent] = "extent"
 
 // Survey reads the starts of all spans in some segments.
 func Survey(ctx context.Context, segments []columnar.Segment) (Extent, error) {

@@ -8,7 +8,6 @@ import (
 	"weak"
 
 	"github.com/ringctl/ringctl/engine/internal/columnar"
-	"github.com/ringctl/ringctl/engine/internal/columnar/recall"
 	"github.com/ringctl/ringctl/engine/internal/query/eval"
 	"github.com/ringctl/ringctl/engine/internal/support/budget"
 	"github.com/ringctl/ringctl/internal/spans/traceql"
@@ -271,9 +270,9 @@ func (c *valueCollector) recall(s *eval.Scan, col columnar.Column) (used columna
 	return used, ok && !s.NearHidden()
 }
 
-const usedCodes recall.Kind[columnar.Bitmap] = "codes"
+const usedCodes columnar.ResultKind[columnar.Bitmap] = "codes"
 
-func (c *valueCollector) slotOf(s *eval.Scan, col columnar.Column) recall.Slot[columnar.Bitmap] {
+func (c *valueCollector) slotOf(s *eval.Scan, col columnar.Column) columnar.ResultSlot[columnar.Bitmap] {
 	return usedCodes.In(s.Segment(), c.recallKey, strconv.Itoa(int(col.Type())))
 }
 

@@ -13,7 +13,6 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/engine/internal/support/checksum"
-	"github.com/ringctl/ringctl/internal/cluster/holders"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
@@ -81,8 +80,8 @@ func read(ctx context.Context, b bucket.Bucket, o object) (h ringapi.Holder, _ e
 	}
 	if checksum.CheckJSON(text) != nil || json.Unmarshal(text, &h) != nil || objectOf(&h).name() != o.name() {
 		h = ringapi.Holder{
-			Disk: o.disk, Version: o.version, State: states[o.state], Ring: holders.Ingesters, Instance: "disk-" + o.disk,
-			From: time.Unix(0, 0).UTC(), To: o.modified.Add(2 * holders.Step).UTC(), Copies: 1,
+			Disk: o.disk, Version: o.version, State: states[o.state], Ring: ringapi.HeldByIngesters, Instance: "disk-" + o.disk,
+			From: time.Unix(0, 0).UTC(), To: o.modified.Add(2 * ringapi.HolderStep).UTC(), Copies: 1,
 		}
 	}
 	return h, nil

@@ -14,7 +14,6 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/replication/replica"
 	"github.com/ringctl/ringctl/engine/internal/storage/recent"
-	"github.com/ringctl/ringctl/internal/cluster/holders"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 	"github.com/ringctl/ringctl/internal/support/durable"
@@ -87,7 +86,7 @@ func (r *Register) Keep(cfg OwnConfig) *Own {
 	if err != nil {
 		r.log.Warn("cannot store the ID of the disk, so the next start will look like a new disk", "err", err)
 	}
-	cfg.Replica.NoteDisk(holders.Marks(&o.record)[ring.MarkDisk])
+	cfg.Replica.NoteDisk(ringapi.HolderMarks(&o.record)[ring.MarkDisk])
 	r.mu.Lock()
 	if last := r.records[o.record.Disk]; last != nil {
 		o.record.Copies, o.record.ZoneAware, o.record.KeysPercent = last.Copies, last.ZoneAware, last.KeysPercent
@@ -133,7 +132,7 @@ func (o *Own) cover(from, to time.Time) {
 	defer r.mu.Unlock()
 	if !isCovered {
 		if h.State == ringapi.HolderHolds {
-			pushed = pushed.union(extent{h.From, h.To.Add(-holders.Step)})
+			pushed = pushed.union(extent{h.From, h.To.Add(-ringapi.HolderStep)})
 		}
 		o.change(o.holding(pushed, false, spread))
 		o.awaitedUntil = time.Now().Add(recordWait)
@@ -147,7 +146,7 @@ func (o *Own) cover(from, to time.Time) {
 // holding returns the record for some spans. It reaches one step further, so that current spans never wait for it.
 func (o *Own) holding(spans extent, inKafka bool, spread replica.Redundancy) ringapi.Holder {
 	h := o.record
-	h.State, h.From, h.To, h.InKafka = ringapi.HolderHolds, spans.from.UTC(), spans.to.Add(holders.Step).UTC(), inKafka
+	h.State, h.From, h.To, h.InKafka = ringapi.HolderHolds, spans.from.UTC(), spans.to.Add(ringapi.HolderStep).UTC(), inKafka
 	if spread.Copies > 0 { // otherwise the ring is not known yet
 		h.Copies, h.ZoneAware = spread.Copies, spread.ZoneAware
 	}
@@ -182,7 +181,7 @@ func (o *Own) change(h ringapi.Holder) {
 }
 
 func (o *Own) publish() {
-	marks := holders.Marks(&o.record)
+	marks := ringapi.HolderMarks(&o.record)
 	if o.proof != 0 {
 		marks[ring.MarkCopied] = o.proof
 	}
@@ -304,7 +303,7 @@ func (o *Own) Ready() error {
 		return errors.New("the records in the bucket are not read yet")
 	}
 	if absent := toCopy(r.look(v), &o.cfg.Holder); len(absent) > 0 {
-		return fmt.Errorf("the replicas are still copying the spans of %s", strings.Join(holders.Names(absent), ", "))
+		return fmt.Errorf("the replicas are still copying the spans of %s", strings.Join(ringapi.AbsentNames(absent), ", "))
 	}
 	o.isReady = true
 	return nil

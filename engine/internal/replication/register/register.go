@@ -24,7 +24,6 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/engine/internal/support/gap"
-	"github.com/ringctl/ringctl/internal/cluster/holders"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 	"github.com/ringctl/ringctl/internal/support/shell"
 	"github.com/ringctl/ringctl/internal/support/slowlock"
@@ -143,12 +142,12 @@ func (r *Register) Gaps(v View, from, to time.Time) (gaps []gap.Gap, mayClose bo
 		why := cmp.Or(r.failure, context.DeadlineExceeded)
 		return []gap.Gap{gap.FromError(gap.Unlisted, "the records of absent replicas", why)}, mayClose
 	}
-	away = slices.DeleteFunc(away, func(a ringapi.Absence) bool { return !holders.Overlaps(&a.Holder, from, to) })
+	away = slices.DeleteFunc(away, func(a ringapi.Absence) bool { return !ringapi.HolderOverlaps(&a.Holder, from, to) })
 	var needed []ringapi.Absence
 	for _, a := range judge(away) {
-		if a.Needed && a.Ring == holders.Kafka {
+		if a.Needed && a.Ring == ringapi.HeldByKafka {
 			gaps = append(gaps, gap.New(gap.Unreadable, "lost spans %s, which Kafka has deleted before they were in a "+
-				"block; accept that with: ringctl forget %s", holders.Extent(a.Holder), shell.Quote(a.Name)))
+				"block; accept that with: ringctl forget %s", ringapi.HolderExtent(a.Holder), shell.Quote(a.Name)))
 		} else if a.Needed {
 			needed = append(needed, a)
 		}
@@ -157,7 +156,7 @@ func (r *Register) Gaps(v View, from, to time.Time) (gaps []gap.Gap, mayClose bo
 		return gaps, false
 	}
 	return append(gaps, gap.New(gap.Unreachable, "recent spans of absent replicas: %s; %s",
-		holders.Describe(needed), wayOut(needed))), mayClose
+		ringapi.DescribeAbsences(needed), wayOut(needed))), mayClose
 }
 
 // wayOut returns the advice for a query that needs absent disks.
@@ -168,7 +167,7 @@ func wayOut(needed []ringapi.Absence) string {
 	if len(waits) == 0 {
 		return "their last blocks are found within a minute"
 	}
-	names := holders.Names(waits)
+	names := ringapi.AbsentNames(waits)
 	if len(names) > 5 {
 		return "see: ringctl doctor"
 	}
@@ -224,7 +223,7 @@ func (r *Register) Lost() (lost []ringapi.Holder) {
 			forgotten = append(forgotten, rec.Holder)
 		}
 	}
-	lost = append(lost, holders.Lost(forgotten)...)
+	lost = append(lost, ringapi.LostHolders(forgotten)...)
 	slices.SortFunc(lost, func(a, b ringapi.Holder) int {
 		return cmp.Or(a.From.Compare(b.From), strings.Compare(a.Instance, b.Instance), strings.Compare(a.Disk, b.Disk))
 	})
@@ -248,7 +247,7 @@ func (r *Register) Forget(ctx context.Context, req ringapi.ForgetDisks) error {
 			gone = append(gone, rec.Holder)
 		}
 	}
-	lost := holders.Lost(append(gone, named...))
+	lost := ringapi.LostHolders(append(gone, named...))
 	if len(lost) > 0 && !req.AcceptLoss {
 		named, lost = nil, nil
 	}
@@ -256,7 +255,7 @@ func (r *Register) Forget(ctx context.Context, req ringapi.ForgetDisks) error {
 		r.close(h, ringapi.HolderForgotten)
 	}
 	for _, h := range lost {
-		r.log.Warn("an operator has given up spans", "instance", h.Instance, "disk", h.Disk, "spans", holders.Extent(h))
+		r.log.Warn("an operator has given up spans", "instance", h.Instance, "disk", h.Disk, "spans", ringapi.HolderExtent(h))
 	}
 	r.mu.Unlock()
 	r.saveFile()
@@ -271,10 +270,10 @@ func (r *Register) Forget(ctx context.Context, req ringapi.ForgetDisks) error {
 func (r *Register) NoteDeleted(ctx context.Context, partition int32, offset int64, from, to time.Time) error {
 	h := ringapi.Holder{
 		Disk: fmt.Sprintf("%012x", digest(fmt.Sprint(partition, " ", offset))>>16), Version: to.UnixMilli(),
-		State: ringapi.HolderHolds, Ring: holders.Kafka, Instance: fmt.Sprint("kafka-partition-", partition),
+		State: ringapi.HolderHolds, Ring: ringapi.HeldByKafka, Instance: fmt.Sprint("kafka-partition-", partition),
 		Partition: partition, Copies: 1,
 		// Spans are older than their records, and the clocks of senders may be ahead.
-		From: from.Add(-holders.Step).UTC(), To: to.Add(time.Minute).UTC(),
+		From: from.Add(-ringapi.HolderStep).UTC(), To: to.Add(time.Minute).UTC(),
 	}
 	r.mu.Lock()
 	r.learn(&h).own = true

@@ -16,7 +16,6 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/engine/internal/bucket/local"
 	"github.com/ringctl/ringctl/engine/internal/support/gap"
-	"github.com/ringctl/ringctl/internal/cluster/holders"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
@@ -85,15 +84,15 @@ func (c *cluster) step(r *Register) {
 	r.saveFile()
 }
 
-var thisStep = time.Now().Truncate(holders.Step).UTC()
+var thisStep = time.Now().Truncate(ringapi.HolderStep).UTC()
 
 // join adds an ingester that holds spans, each of which has two copies.
 func (c *cluster) join(id, disk string) ringapi.Holder {
 	h := ringapi.Holder{
 		Disk: strings.Repeat(disk, 12), Version: time.Now().UnixMilli(), State: ringapi.HolderHolds,
-		Ring: holders.Ingesters, Instance: id, From: thisStep, To: thisStep.Add(2 * holders.Step), Copies: 2,
+		Ring: ringapi.HeldByIngesters, Instance: id, From: thisStep, To: thisStep.Add(2 * ringapi.HolderStep), Copies: 2,
 	}
-	c.entries[id] = ring.Instance{ID: id, Timestamp: time.Now().Unix(), Versions: holders.Marks(&h)}
+	c.entries[id] = ring.Instance{ID: id, Timestamp: time.Now().Unix(), Versions: ringapi.HolderMarks(&h)}
 	if err := write(c.t.Context(), c.bucket, &h); err != nil && !c.bucket.down.Load() {
 		c.t.Fatal(err)
 	}
@@ -244,7 +243,7 @@ func TestProcessesThatOnlyWatchWriteNothing(t *testing.T) {
 	c := newCluster(t)
 	c.join("a", "a")
 	idle := ringapi.Holder{Disk: "00000000000b", Version: 1, State: ringapi.HolderEmpty}
-	c.entries["b"] = ring.Instance{ID: "b", Timestamp: time.Now().Unix(), Versions: holders.Marks(&idle)}
+	c.entries["b"] = ring.Instance{ID: "b", Timestamp: time.Now().Unix(), Versions: ringapi.HolderMarks(&idle)}
 	r := c.start("first")
 	clear(c.entries)
 	c.step(r)
@@ -264,7 +263,7 @@ func TestRecordsThatKafkaHasDeleted(t *testing.T) {
 	}
 	r := c.start("querier")
 	c.expectGap(r, "ringctl forget kafka-partition-3")
-	if got := holders.Names(r.Absent()); !slices.Equal(got, []string{"kafka-partition-3"}) || len(r.Absent()) != 1 {
+	if got := ringapi.AbsentNames(r.Absent()); !slices.Equal(got, []string{"kafka-partition-3"}) || len(r.Absent()) != 1 {
 		t.Errorf("got %v, want one record", r.Absent())
 	}
 }

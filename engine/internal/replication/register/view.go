@@ -9,7 +9,6 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
-	"github.com/ringctl/ringctl/internal/cluster/holders"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
@@ -25,9 +24,9 @@ type View struct {
 
 func (v View) ringNamed(name string) *ring.Ring {
 	switch name {
-	case holders.Ingesters:
+	case ringapi.HeldByIngesters:
 		return v.Ingesters
-	case holders.LiveStores:
+	case ringapi.HeldByLiveStores:
 		return v.LiveStores
 	}
 	return nil
@@ -48,12 +47,12 @@ func (v View) owns(id int32, instance string) bool {
 // peers returns the members that must copy the spans of an absent disk. Members of an earlier release are left out,
 // because they cannot say what they have copied.
 func (v View) peers(h *ringapi.Holder) (peers []*ring.Instance) {
-	if h.Ring == holders.Kafka {
+	if h.Ring == ringapi.HeldByKafka {
 		return nil
 	}
 	all := v.ringNamed(h.Ring).Undrained().Instances()
 	for n := range all {
-		if i := &all[n]; holders.DiskOf(i) != "" && (h.Ring == holders.Ingesters || v.owns(h.Partition, i.ID)) {
+		if i := &all[n]; ringapi.DiskOf(i) != "" && (h.Ring == ringapi.HeldByIngesters || v.owns(h.Partition, i.ID)) {
 			peers = append(peers, i)
 		}
 	}
@@ -77,12 +76,12 @@ func (r *Register) look(v View) (away []ringapi.Absence) {
 	now, entries := time.Now(), r.learnPublished(v)
 	for _, rec := range r.records {
 		members, entry := v.ringNamed(rec.Ring), entries[rec.Disk]
-		if members == nil && rec.Ring != holders.Kafka {
+		if members == nil && rec.Ring != ringapi.HeldByKafka {
 			continue
 		}
 		a := ringapi.Absence{Holder: rec.Holder, Name: rec.Instance}
 		if entry == nil && members != nil {
-			if same, ok := members.InstanceByID(rec.Instance); ok && holders.DiskOf(same) == "" {
+			if same, ok := members.InstanceByID(rec.Instance); ok && ringapi.DiskOf(same) == "" {
 				entry = same // an earlier release runs there, and may well have the disk
 				if same.Drained() && mayHold(&rec.Holder) {
 					r.close(rec.Holder, ringapi.HolderEmpty)
@@ -93,7 +92,7 @@ func (r *Register) look(v View) (away []ringapi.Absence) {
 		}
 		a.InRing = entry != nil
 		serves := a.InRing && isHealthy(members, entry, now) &&
-			(rec.Ring != holders.LiveStores || !mayHold(&rec.Holder) || v.owns(rec.Partition, entry.ID))
+			(rec.Ring != ringapi.HeldByLiveStores || !mayHold(&rec.Holder) || v.owns(rec.Partition, entry.ID))
 		rec.wasSilent = rec.wasSilent || (a.InRing && !isHealthy(members, entry, now))
 		r.noteServing(rec, serves, now)
 		if serves && v.Failed != nil && v.Failed(rec.Ring, entry.ID) {
@@ -113,13 +112,13 @@ func (r *Register) look(v View) (away []ringapi.Absence) {
 // learnPublished learns the records in the rings, and returns the entry of each disk.
 func (r *Register) learnPublished(v View) map[string]*ring.Instance {
 	entries := map[string]*ring.Instance{}
-	for _, name := range []string{holders.Ingesters, holders.LiveStores} {
+	for _, name := range []string{ringapi.HeldByIngesters, ringapi.HeldByLiveStores} {
 		if v.ringNamed(name) == nil {
 			continue
 		}
 		all := v.ringNamed(name).Instances()
 		for n := range all {
-			h, ok := holders.Published(name, &all[n])
+			h, ok := ringapi.PublishedHolder(name, &all[n])
 			if !ok {
 				continue
 			}
@@ -183,15 +182,15 @@ func (r *Register) missedHere(v View) []ringapi.Absence {
 // A quorum does not count if all its disks are ingesters in the ring. Queriers and replicas judge these by their
 // tokens, which is more precise. A forgotten disk is never needed, because no one can bring it back.
 func judge(away []ringapi.Absence) []ringapi.Absence {
-	records, byDisk := holders.Of(away), make(map[string]*ringapi.Absence, len(away))
+	records, byDisk := ringapi.AbsentHolders(away), make(map[string]*ringapi.Absence, len(away))
 	for i := range away {
 		byDisk[away[i].Disk] = &away[i]
 	}
-	isUnknownToRing := func(h ringapi.Holder) bool { return h.Ring != holders.Ingesters || !byDisk[h.Disk].InRing }
+	isUnknownToRing := func(h ringapi.Holder) bool { return h.Ring != ringapi.HeldByIngesters || !byDisk[h.Disk].InRing }
 	for i := range away {
 		a := &away[i]
 		a.Needed = a.State != ringapi.HolderForgotten &&
-			slices.ContainsFunc(holders.Quorum(&a.Holder, records), isUnknownToRing)
+			slices.ContainsFunc(ringapi.HolderQuorum(&a.Holder, records), isUnknownToRing)
 	}
 	return away
 }
@@ -199,12 +198,12 @@ func judge(away []ringapi.Absence) []ringapi.Absence {
 // toCopy returns the absent disks that may have shared spans with a replica. It leaves out those with spans that may be
 // on no replica that serves, because copying would prove nothing, unless an operator has given these spans up.
 func toCopy(away []ringapi.Absence, of *ringapi.Holder) (absent []ringapi.Absence) {
-	records := holders.Of(away)
+	records := ringapi.AbsentHolders(away)
 	mayReturn := func(h ringapi.Holder) bool { return h.State != ringapi.HolderForgotten }
 	for i := range away {
 		a := &away[i]
 		if a.Ring == of.Ring && a.Partition == of.Partition && !a.InRing && !a.InKafka &&
-			!slices.ContainsFunc(holders.Quorum(&a.Holder, records), mayReturn) {
+			!slices.ContainsFunc(ringapi.HolderQuorum(&a.Holder, records), mayReturn) {
 			absent = append(absent, *a)
 		}
 	}
@@ -245,7 +244,7 @@ func (r *Register) closeCopied(v View, away []ringapi.Absence) {
 			continue
 		}
 		for _, a := range absent {
-			if holders.Quorum(&a.Holder, holders.Of(absent)) != nil {
+			if ringapi.HolderQuorum(&a.Holder, ringapi.AbsentHolders(absent)) != nil {
 				r.close(a.Holder, ringapi.HolderLost)
 			} else if len(peers) > 0 {
 				r.close(a.Holder, ringapi.HolderCopied)

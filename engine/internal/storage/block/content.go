@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/internal/columnar"
-	"github.com/ringctl/ringctl/engine/internal/columnar/namesakes"
 	"github.com/ringctl/ringctl/engine/internal/columnar/parquet"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 )
@@ -51,12 +50,12 @@ func (c *Columns) eachHash(rows []uint32, visit func(row uint32, hash uint64)) e
 	})
 }
 
-// key returns the [namesakes.Key] of a row.
+// key returns the [columnar.NamesakeKey] of a row.
 func (c *Columns) key(row uint32) uint64 {
-	return namesakes.Key(uint64(c.Fixed[ColSpanID].Ints[row]), c.Start[row])
+	return columnar.NamesakeKey(uint64(c.Fixed[ColSpanID].Ints[row]), c.Start[row])
 }
 
-func (s *spanInfo) key() uint64 { return namesakes.Key(s.id, s.start) }
+func (s *spanInfo) key() uint64 { return columnar.NamesakeKey(s.id, s.start) }
 
 // contents returns for each row what tells it from others with its key: c.Content, except in crowded traces. The rows
 // must be sorted.
@@ -64,7 +63,7 @@ func (s *sorter) contents(c *Columns) ([]trace.Content, error) {
 	var crowded []uint32
 	for place := range s.byRank {
 		rows := s.order[s.from[place]:s.from[place+1]]
-		if namesakes.Crowded(len(rows), func(i int) uint64 { return c.key(rows[i]) }) {
+		if columnar.Crowded(len(rows), func(i int) uint64 { return c.key(rows[i]) }) {
 			crowded = append(crowded, rows...)
 		}
 	}
@@ -72,7 +71,7 @@ func (s *sorter) contents(c *Columns) ([]trace.Content, error) {
 		return c.Content, nil
 	}
 	slices.Sort(crowded)
-	var numbers namesakes.Numbers
+	var numbers columnar.ContentNumbers
 	out := slices.Clone(c.Content)
 	return out, c.eachHash(crowded, func(row uint32, hash uint64) { out[row] = numbers.Of(hash) })
 }
@@ -138,7 +137,7 @@ func (m *merger) readContents(joins []joinedTrace, members map[*source]*joinedSp
 			}
 		}
 		wanted := repeating
-		if namesakes.Crowded(len(keys), func(i int) uint64 { return keys[i] }) {
+		if columnar.Crowded(len(keys), func(i int) uint64 { return keys[i] }) {
 			wanted = crowded
 		}
 		for _, part := range j.parts {
@@ -163,11 +162,11 @@ func (m *merger) readContents(joins []joinedTrace, members map[*source]*joinedSp
 	if err := m.setContents(repeating, members, columnar.Contents); err != nil {
 		return err
 	}
-	return m.setContents(crowded, members, new(namesakes.Numbers).Contents)
+	return m.setContents(crowded, members, new(columnar.ContentNumbers).Contents)
 }
 
 func (m *merger) setContents(
-	wanted map[*source][]uint32, members map[*source]*joinedSpans, read namesakes.Reader,
+	wanted map[*source][]uint32, members map[*source]*joinedSpans, read columnar.ContentReader,
 ) error {
 	for p, rows := range wanted {
 		contents, err := read(m.ctx, p.seg, rows)

@@ -7,7 +7,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/engine/internal/bucket/rangecache"
-	"github.com/ringctl/ringctl/engine/internal/columnar/recall"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
 	"github.com/ringctl/ringctl/engine/internal/query/summary"
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
 )
@@ -27,7 +27,7 @@ func (h *TenantBlocks) SummariesIn(blocks []*block.Meta) []string {
 // Summaries returns the names of a tenant's summaries. Some may be outdated or gone.
 func (c *Catalog) Summaries(tenantID string) []string { return c.snapshot.Load().summaries[tenantID] }
 
-const summaryHeaders recall.Kind[*summary.Summary] = "summary"
+const summaryHeaders columnar.ResultKind[*summary.Summary] = "summary"
 
 // OpenSummary returns a summary, also one that no poll has listed yet.
 //

@@ -7,7 +7,6 @@ import (
 	"strconv"
 
 	"github.com/ringctl/ringctl/engine/internal/columnar"
-	"github.com/ringctl/ringctl/engine/internal/columnar/recall"
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 )
@@ -16,7 +15,7 @@ import (
 // compare them afterwards. So a row group keeps its keys in the cache, and a search tests a bit before it asks a map.
 
 // rowKeys holds the key of each row.
-const rowKeys recall.Kind[[]uint64] = "replica keys"
+const rowKeys columnar.ResultKind[[]uint64] = "replica keys"
 
 // each visits the spans of the traces that wanted accepts, until visit returns false. A nil wanted accepts all.
 func (k Keys) each(

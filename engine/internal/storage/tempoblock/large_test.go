@@ -28,7 +28,7 @@ func TestConcurrentQueriesTakeTurns(t *testing.T) {
 		var cached, large []columnar.Source
 		for i := range 2 { // they share traces
 			l := tempotest.Layout{Version: 4 + i, GroupTraces: 20, PageBytes: 1 << 10, PageVersion: 2, Text: "a"}
-			m := uploadOTLP(t, b, l, "t", fmt.Sprint(i), all[i*len(all)/3:][:2*len(all)/3])
+			m := tempoblock.UploadOTLP(t, b, l, "t", fmt.Sprint(i), all[i*len(all)/3:][:2*len(all)/3])
 			cached = append(cached, inPlace(t, b, m, block.NewCache(64<<20), true))
 			large = append(large, inPlace(t, withRanges(b), m, block.NewCache(0), true))
 		}

@@ -146,7 +146,7 @@ func TestResultsEqualThoseOfConvertedBlocks(t *testing.T) {
 			messages = append(messages, messages[:r.Intn(2)*5]...)
 			l := tempotest.Layout{Version: 3 + int(seed%3), GroupTraces: 10 + r.Intn(40), PageBytes: 64 << r.Intn(6),
 				PageVersion: 2 - r.Intn(3)/2, Text: "a", Number: []string{"a", "b"}[r.Intn(2)]}
-			metas = append(metas, uploadOTLP(t, b, l, "t", fmt.Sprint(i), messages))
+			metas = append(metas, tempoblock.UploadOTLP(t, b, l, "t", fmt.Sprint(i), messages))
 			want = append(want, converted(t, b, metas[i]))
 		}
 		ids, cache := traceIDs(t, want), block.NewCache(64<<20)
@@ -181,7 +181,7 @@ func bytesRead(t *testing.T, b bucket.Bucket, m *block.Meta, q string) int64 {
 func TestSearchReadsOnlyItsColumns(t *testing.T) {
 	b := must(local.Open(t.TempDir()))
 	l := tempotest.Layout{Version: 4, GroupTraces: 500, PageBytes: 1 << 16, PageVersion: 2, Text: "a", Number: "b"}
-	m := uploadOTLP(t, b, l, "t", "b", querytest.Random(1, 500))
+	m := tempoblock.UploadOTLP(t, b, l, "t", "b", querytest.Random(1, 500))
 	for q, percent := range map[string]int64{
 		`{ span.absent = 1 }`: 1, `{ span.c = "absent" }`: 1, `{ span.c =~ "absent.*" }`: 30, `{ name = "absent" }`: 1, `{ duration > 1h }`: 0,
 	} {
@@ -212,7 +212,7 @@ func TestServicesAreReadWithoutResources(t *testing.T) {
 			messages = append(messages, m.Append(nil))
 		}
 		b := must(local.Open(t.TempDir()))
-		m := uploadOTLP(t, b, tempotest.Layout{Version: 4, GroupTraces: 20, PageBytes: 1 << 16, PageVersion: 2}, "t", "b", messages)
+		m := tempoblock.UploadOTLP(t, b, tempotest.Layout{Version: 4, GroupTraces: 20, PageBytes: 1 << 16, PageVersion: 2}, "t", "b", messages)
 		for _, req := range []*query.Request{
 			{Search: &search.Request{Query: `{ resource.service.name = 7 || .service.name = "db" }`, Limit: 100}},
 			{Search: &search.Request{Query: `{ resource.service.name != nil && resource.noise != "" }`, Limit: 100}},
@@ -243,7 +243,7 @@ func (s slowStore) ReadRange(ctx context.Context, name string, off, n int64) ([]
 func TestRoundTripsDoNotGrowWithRowGroups(t *testing.T) {
 	b := new(catalogtest.Bucket)
 	l := tempotest.Layout{Version: 5, GroupTraces: 2, PageBytes: 1 << 16, PageVersion: 2, Text: "a", Number: "b"}
-	m := uploadOTLP(t, b, l, "t", "b", querytest.Random(1, 60))
+	m := tempoblock.UploadOTLP(t, b, l, "t", "b", querytest.Random(1, 60))
 	rate := metrics.Request{Query: `{ span.c > 0 } | rate() by (resource.service.name)`, Start: querytest.Epoch, End: querytest.Epoch + 3600e9}
 	for _, req := range []*query.Request{{Metrics: &rate}, {Tags: &tags.Request{}}, {Search: &search.Request{Query: `{ span.c = "absent" }`}}} {
 		synctest.Test(t, func(t *testing.T) {
@@ -267,7 +267,7 @@ func TestRoundTripsDoNotGrowWithRowGroups(t *testing.T) {
 func TestDamageIsReported(t *testing.T) {
 	good := new(catalogtest.Bucket)
 	l := tempotest.Layout{Version: 5, GroupTraces: 10, PageBytes: 1 << 16, PageVersion: 2, Text: "a", Number: "b"}
-	m := uploadOTLP(t, good, l, "t", "b", querytest.Random(1, 20))
+	m := tempoblock.UploadOTLP(t, good, l, "t", "b", querytest.Random(1, 20))
 	req := &query.Request{Search: &search.Request{Query: `{ } | select(.a, .b, event.a)`, Limit: 100}}
 	want := resultOf(t.Context(), req, []columnar.Source{inPlace(t, good, m, block.NewCache(1<<20), false)})
 	r, reported := rand.New(rand.NewSource(1)), 0
@@ -308,7 +308,7 @@ func TestLookupReadsFewPages(t *testing.T) {
 		one.AddSpan(&trace.Span{TraceID: trace.ID{1, byte(i)}, SpanID: trace.SpanID{1}, StatusMessage: hex.AppendEncode(nil, text)})
 		messages = append(messages, one.Append(nil))
 	}
-	m := uploadOTLP(t, b, tempotest.Layout{Version: 4, GroupTraces: 256, PageBytes: 8 << 10, PageVersion: 2}, "t", "b", messages)
+	m := tempoblock.UploadOTLP(t, b, tempotest.Layout{Version: 4, GroupTraces: 256, PageBytes: 8 << 10, PageVersion: 2}, "t", "b", messages)
 	open := inPlace(t, b, m, block.NewCache(1<<20), false)
 	for _, i := range []byte{0, 3, 4, 100, 255} {
 		var meter columnar.Meter
@@ -319,15 +319,4 @@ func TestLookupReadsFewPages(t *testing.T) {
 			t.Errorf("trace %d: read %d of %d bytes, want at most a tenth; got\n%s", i, n, m.DataBytes, difference(got, want))
 		}
 	}
-}
-
-// uploadOTLP uploads a block in Tempo's format, and returns its metadata.
-func uploadOTLP(t testing.TB, b bucket.Bucket, l tempotest.Layout, tenantID, id string, messages [][]byte) *block.Meta {
-	t.Helper()
-	tempotest.UploadOTLP(t, b, l, tenantID, id, messages)
-	m, err := block.ReadMeta(t.Context(), b, tenantID, id)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return m
 }

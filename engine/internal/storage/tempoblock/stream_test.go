@@ -13,6 +13,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/engine/internal/bucket/local"
 	"github.com/ringctl/ringctl/engine/internal/bucket/rangecache"
 	"github.com/ringctl/ringctl/engine/internal/query/querytest"
@@ -36,7 +37,7 @@ func randomCopy(t *testing.T, seed int64) (*localCopy, *Block) {
 		Version: 3 + int(seed%3), GroupTraces: traces/3 + r.Intn(traces), PageBytes: 64 << r.Intn(6),
 		PageVersion: 2 - r.Intn(3)/2, Text: "a", Number: "b",
 	}
-	m := uploadOTLP(t, folder, l, "t", "b", querytest.Random(seed, traces))
+	m := UploadOTLP(t, folder, l, "t", "b", querytest.Random(seed, traces))
 	c := &localCopy{meta: m, dir: filepath.Join(dir, "t", "b")}
 	c.dedicated, err = readDedicated(t.Context(), folder, "t", "b")
 	if err != nil {
@@ -112,7 +113,7 @@ func TestAFileWithAnotherCodecIsConverted(t *testing.T) {
 		t.Fatal(err)
 	}
 	l := tempotest.Layout{Version: 4, GroupTraces: 10, PageBytes: 1 << 10, PageVersion: 2, Gzip: true}
-	m := uploadOTLP(t, folder, l, "t", "b", querytest.Random(1, 20))
+	m := UploadOTLP(t, folder, l, "t", "b", querytest.Random(1, 20))
 	c := &localCopy{meta: m, dir: filepath.Join(dir, "t", "b")}
 	if err := c.decode(t.Context(), func(trace.ID, *trace.Builder) error { return nil }); err == nil {
 		t.Fatal("got no error of the decoder of queries, want a file that needs the other one")
@@ -155,4 +156,15 @@ func TestAConversionReadsTheFileOfAnotherWriter(t *testing.T) {
 	}
 	c.dedicated = []DedicatedColumn{{Scope: "resource", Name: "cpu.arch"}, {Name: "http.route"}}
 	wantTraces(t, tracesOf(t.Context(), t, c.decode, func() {}), tracesOf(t.Context(), t, c.decodeAnyParquet, func() {}))
+}
+
+// UploadOTLP uploads a block in Tempo's format, and returns its metadata.
+func UploadOTLP(t testing.TB, b bucket.Bucket, l tempotest.Layout, tenantID, id string, messages [][]byte) *block.Meta {
+	t.Helper()
+	tempotest.UploadOTLP(t, b, l, tenantID, id, messages)
+	m, err := block.ReadMeta(t.Context(), b, tenantID, id)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return m
 }

@@ -7,12 +7,11 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/bucket"
-	"github.com/ringctl/ringctl/engine/internal/storage/identity"
 )
 
 // notePrefix precedes the Unix time of the last complete backup in the name of an empty object of the source. It lies
 // in a directory that tempod has made and is only listed, so tempod can use it whichever user runs the backup.
-const notePrefix = identity.Prefix + "backup-"
+const notePrefix = bucket.ClusterIDPrefix + "backup-"
 
 // LastGood returns the start of the last complete backup of a bucket. It is the Unix epoch if all attempts have
 // failed, and zero if there was none.
@@ -29,7 +28,7 @@ func LastGood(ctx context.Context, b bucket.Bucket) (last time.Time, _ error) {
 // Note records the outcome of a run in its source. The note also shows the clock of the source, which matters if the
 // destination is a disk of this machine: the error wraps [ErrClock] if the run began in the source's future.
 func Note(ctx context.Context, src bucket.Bucket, began time.Time, complete bool) error {
-	l, err := list(ctx, src, identity.Prefix)
+	l, err := list(ctx, src, bucket.ClusterIDPrefix)
 	notes, name := l.below(notePrefix), notePrefix+"0"
 	if err != nil || len(l) == 0 || (!complete && len(notes) > 0) {
 		return err

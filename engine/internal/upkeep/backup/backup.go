@@ -21,7 +21,6 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/bucket"
-	"github.com/ringctl/ringctl/engine/internal/storage/identity"
 	"github.com/ringctl/ringctl/engine/internal/storage/sharedbucket"
 	"github.com/ringctl/ringctl/engine/internal/upkeep/compactor"
 	"github.com/ringctl/ringctl/engine/internal/upkeep/elsewhere"
@@ -134,7 +133,7 @@ func (r *run) checkDestination(ctx context.Context) (err error) {
 	isUnrecorded := func(k blockKey) bool { return !r.has(recordName(k)) }
 	isMirror := len(r.below(runPrefix)) == 0
 	switch {
-	case !r.isCopy() && (r.hasData() || len(r.below(identity.Prefix)) > 0):
+	case !r.isCopy() && (r.hasData() || len(r.below(bucket.ClusterIDPrefix)) > 0):
 		return ErrNoCopy
 	case !r.Stopped && (r.hasWorker(r.Began) || layer.hasWorker(r.Began)):
 		return ErrInUse
@@ -163,7 +162,7 @@ func (l listing) hasWorker(now time.Time) bool {
 
 // begin checks the source, and marks the start of the run in the copy.
 func (r *run) begin(ctx context.Context) error {
-	ids, err := identity.List(ctx, r.src)
+	ids, err := bucket.ClusterIDs(ctx, r.src)
 	if err != nil {
 		return err
 	}
@@ -223,8 +222,8 @@ func (r *run) checkSource(ctx context.Context, ids []string) error {
 
 // continuesIn reports whether a bucket is that of the installation, or was restored from its backup.
 func (s Source) continuesIn(ctx context.Context, b bucket.Bucket) (bool, error) {
-	l, err := list(ctx, b, identity.Prefix)
-	isNamed := func(id string) bool { return l.has(identity.Prefix+id) || l.has(restoredPrefix+id) }
+	l, err := list(ctx, b, bucket.ClusterIDPrefix)
+	isNamed := func(id string) bool { return l.has(bucket.ClusterIDPrefix+id) || l.has(restoredPrefix+id) }
 	return slices.ContainsFunc(s.IDs, isNamed), err
 }
 

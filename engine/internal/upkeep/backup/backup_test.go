@@ -19,7 +19,6 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
 	"github.com/ringctl/ringctl/engine/internal/storage/catalog"
 	"github.com/ringctl/ringctl/engine/internal/storage/catalog/catalogtest"
-	"github.com/ringctl/ringctl/engine/internal/storage/identity"
 	"github.com/ringctl/ringctl/engine/internal/storage/tracemarks"
 	"github.com/ringctl/ringctl/engine/internal/upkeep/retention"
 	"github.com/ringctl/ringctl/internal/testing/tempotest"
@@ -280,7 +279,7 @@ func TestTheMirrorOfAnEarlierReleaseBecomesTheFirstBackup(t *testing.T) {
 	w, ctx := newWorld(t, 3), t.Context()
 	w.pin(1)
 	w.dst = w.src.Clone()
-	_, err := bucket.DeletePrefix(ctx, w.dst, identity.Prefix)
+	_, err := bucket.DeletePrefix(ctx, w.dst, bucket.ClusterIDPrefix)
 	w.must(errors.Join(err, writeJSON(ctx, w.dst, lastRunName, lastRun{version, epoch, true, nil})))
 	for _, k := range w.copy().blocks() {
 		w.must(writeJSON(ctx, w.dst, recordName(k), record{version, w.copy().sizesOf(k)}))

@@ -10,7 +10,6 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
-	"github.com/ringctl/ringctl/engine/internal/storage/identity"
 	"github.com/ringctl/ringctl/engine/internal/upkeep/retention"
 	"github.com/ringctl/ringctl/internal/support/humanize"
 )
@@ -20,7 +19,7 @@ const (
 	// for each selected tenant.
 	restoringSuffix = ".restoring"
 	// restoredPrefix precedes the ID of an installation whose backups this one may continue.
-	restoredPrefix = identity.Prefix + "restored-"
+	restoredPrefix = bucket.ClusterIDPrefix + "restored-"
 )
 
 // ErrNotEmpty refuses a restore that would mix two sets of data.
@@ -232,7 +231,7 @@ func (r *restore) copyState(ctx context.Context) error {
 // no successor: its backups would report all other tenants as lost.
 func (r *restore) inherit(ctx context.Context) error {
 	for _, id := range r.m.Source.IDs {
-		if len(r.Tenants) > 0 || r.has.has(identity.Prefix+id) {
+		if len(r.Tenants) > 0 || r.has.has(bucket.ClusterIDPrefix+id) {
 			continue
 		}
 		if err := r.put(ctx, restoredPrefix+id, nil); err != nil {

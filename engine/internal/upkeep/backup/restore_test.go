@@ -11,7 +11,6 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
 	"github.com/ringctl/ringctl/engine/internal/storage/catalog/catalogtest"
-	"github.com/ringctl/ringctl/engine/internal/storage/identity"
 	"github.com/ringctl/ringctl/engine/internal/storage/tracemarks"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 )
@@ -157,7 +156,7 @@ func TestAPinThatEndedBeforeTheUpgradeStaysEnded(t *testing.T) {
 	w, ctx := newWorld(t, 1), t.Context()
 	w.pin(1)
 	w.dst = w.src.Clone()
-	_, err := bucket.DeletePrefix(ctx, w.dst, identity.Prefix)
+	_, err := bucket.DeletePrefix(ctx, w.dst, bucket.ClusterIDPrefix)
 	w.must(errors.Join(err, writeJSON(ctx, w.dst, lastRunName, lastRun{version, epoch, true, nil})))
 	w.must(put(ctx, w.dst, recordName(w.copy().blocks()[0]), nil))
 	_, err = bucket.DeletePrefix(ctx, w.src, marksPrefix) // earlier releases did nothing else

@@ -16,7 +16,6 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
 	"github.com/ringctl/ringctl/engine/internal/storage/catalog"
 	"github.com/ringctl/ringctl/engine/internal/storage/catalog/catalogtest"
-	"github.com/ringctl/ringctl/engine/internal/storage/identity"
 	"github.com/ringctl/ringctl/engine/internal/storage/tracemarks"
 	"github.com/ringctl/ringctl/engine/internal/upkeep/compactor"
 	"github.com/ringctl/ringctl/engine/internal/upkeep/retention"
@@ -56,7 +55,7 @@ func (w *world) newBucket() *catalogtest.Bucket {
 
 func (w *world) newDisk() {
 	w.src, w.blocks = w.newBucket(), nil
-	_, err := identity.Ensure(w.t.Context(), w.src, w.now)
+	_, err := bucket.EnsureClusterID(w.t.Context(), w.src, w.now)
 	w.must(err)
 }
 

@@ -1,4 +1,4 @@
-package namesakes
+package columnar
 
 import (
 	"math/rand/v2"
@@ -23,11 +23,11 @@ func TestOnlyManySpansWithOneIDAreCrowded(t *testing.T) {
 			if Crowded(len(ids), at) {
 				t.Errorf("%d %s IDs with three copies each are crowded, want not", spans, name)
 			}
-			for range Few - 2 {
+			for range FewNamesakes - 2 {
 				ids = append(ids, ids[0])
 			}
 			if !Crowded(len(ids), at) {
-				t.Errorf("%d %s IDs, one of them %d times, are not crowded, want so", spans, name, Few+1)
+				t.Errorf("%d %s IDs, one of them %d times, are not crowded, want so", spans, name, FewNamesakes+1)
 			}
 		}
 	}

@@ -1,5 +1,4 @@
-// Package cleanupload uploads local blocks without the traces that have been deleted.
-package cleanupload
+package compactor
 
 import (
 	"context"
@@ -11,16 +10,15 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/bucket/local"
 	"github.com/ringctl/ringctl/engine/internal/columnar"
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
-	"github.com/ringctl/ringctl/engine/internal/upkeep/compactor"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
-// Upload is [block.Upload] without some traces, whose IDs must ascend. dir is the folder <tenant>/<id> of a local
+// UploadWithout is [block.Upload] without some traces, whose IDs must ascend. dir is the folder <tenant>/<id> of a local
 // bucket. The block keeps its ID, by which queries tell that a replica and the bucket have the same spans.
 //
 // A block that is damaged is uploaded as it is, so that its sound pages are not lost. The backend worker then counts it
 // as pending.
-func Upload(ctx context.Context, b bucket.Bucket, dir string, m *block.Meta, without []trace.ID) error {
+func UploadWithout(ctx context.Context, b bucket.Bucket, dir string, m *block.Meta, without []trace.ID) error {
 	if len(without) == 0 {
 		return block.Upload(ctx, b, dir, m)
 	}
@@ -30,7 +28,7 @@ func Upload(ctx context.Context, b bucket.Bucket, dir string, m *block.Meta, wit
 	}
 	scratch := dir + ".clean.tmp" // a store removes such folders at its start
 	defer os.RemoveAll(scratch)   //nolint:errcheck // see above
-	clean, err := rewrite(ctx, dir, m, without, scratch)
+	clean, err := rewriteWithout(ctx, dir, m, without, scratch)
 	if _, isDamaged := errors.AsType[*block.CorruptError](err); isDamaged || (err == nil && clean == nil) {
 		return block.Upload(ctx, b, dir, m)
 	}
@@ -39,11 +37,11 @@ func Upload(ctx context.Context, b bucket.Bucket, dir string, m *block.Meta, wit
 	}
 	cleanDir := filepath.Join(scratch, m.Tenant, clean.ID)
 	clean.ID, clean.Level = m.ID, m.Level
-	return compactor.Publish(ctx, b, cleanDir, clean, m.Created)
+	return Publish(ctx, b, cleanDir, clean, m.Created)
 }
 
-// rewrite writes the block without the traces below scratch. It returns nil if the block has none of them.
-func rewrite(ctx context.Context, dir string, m *block.Meta, without []trace.ID, scratch string) (*block.Meta, error) {
+// rewriteWithout writes the block without the traces below scratch. It returns nil if the block has none of them.
+func rewriteWithout(ctx context.Context, dir string, m *block.Meta, without []trace.ID, scratch string) (*block.Meta, error) {
 	folder, err := local.OpenExisting(filepath.Dir(filepath.Dir(dir)))
 	if err != nil {
 		return nil, err
@@ -62,5 +60,5 @@ func rewrite(ctx context.Context, dir string, m *block.Meta, without []trace.ID,
 	if len(found) == 0 {
 		return nil, nil
 	}
-	return compactor.Rewrite(ctx, folder, compactor.Job{Tenant: m.Tenant, Inputs: []*block.Meta{m}}, found, scratch)
+	return Rewrite(ctx, folder, Job{Tenant: m.Tenant, Inputs: []*block.Meta{m}}, found, scratch)
 }

@@ -1,4 +1,4 @@
-package ingester
+package replica
 
 import (
 	"log/slog"
@@ -9,7 +9,6 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/ringctl/ringctl/engine/internal/query"
-	"github.com/ringctl/ringctl/engine/internal/replication/replica"
 	"github.com/ringctl/ringctl/engine/internal/storage/recent"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/spans/trace"
@@ -19,7 +18,9 @@ type instance ring.State
 
 func (i *instance) State() ring.State { return ring.State(*i) }
 
-func export(id trace.ID) []byte {
+func (i *instance) Drained() bool { return false }
+
+func exportOf(id trace.ID) []byte {
 	var b trace.Builder
 	b.SetResource(&trace.Group{})
 	b.SetScope(&trace.Group{})
@@ -36,9 +37,9 @@ func TestOnlyLeftIngestersRefuseSpans(t *testing.T) {
 	}
 	defer store.Close()
 	empty := ring.New(ring.NewDesc(), ring.Config{})
-	cfg := replica.Config{Placement: replica.NewPlacement(func() *ring.Ring { return empty }, nil), Threads: 1, Now: time.Now}
+	cfg := Config{Placement: NewPlacement(func() *ring.Ring { return empty }, nil), Threads: 1, Now: time.Now}
 	var state instance
-	i := New(replica.New(cfg, store, nil, nil, slog.New(slog.DiscardHandler), nil), &state)
+	i := NewIngester(New(cfg, store, nil, nil, slog.New(slog.DiscardHandler), nil), &state)
 	for n, s := range []ring.State{ring.Pending, ring.Joining, ring.Active, ring.Leaving, ring.Left} {
 		state = instance(s)
 		id := trace.ID{byte(n), 1}
@@ -46,7 +47,7 @@ func TestOnlyLeftIngestersRefuseSpans(t *testing.T) {
 		if s == ring.Left {
 			want = codes.Unavailable
 		}
-		if err := i.Push(t.Context(), "x", export(id), time.Now()); status.Code(err) != want {
+		if err := i.Push(t.Context(), "x", exportOf(id), time.Now()); status.Code(err) != want {
 			t.Errorf("%s: %v", s, err)
 		}
 		response, err := i.Query(t.Context(), &query.Request{Tenant: "x", TraceID: &id})

@@ -1,4 +1,4 @@
-package lease
+package ringapi
 
 import (
 	"strings"
@@ -7,7 +7,7 @@ import (
 )
 
 func TestTable(t *testing.T) {
-	var table Table
+	var table LeaseTable
 	for _, step := range []struct {
 		second        int64
 		request, want string

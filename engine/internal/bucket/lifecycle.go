@@ -1,5 +1,4 @@
-// Package lifecycle judges the rules by which an object store removes objects on its own.
-package lifecycle
+package bucket
 
 import (
 	"fmt"
@@ -8,8 +7,8 @@ import (
 	"time"
 )
 
-// Rule removes the current version of objects some days after they were written, or makes it unreadable.
-type Rule struct {
+// LifecycleRule removes the current version of objects some days after they were written, or makes it unreadable.
+type LifecycleRule struct {
 	Name string
 	Days int
 	// Prefix and Suffix select the objects by their keys in the store.
@@ -18,7 +17,7 @@ type Rule struct {
 
 // Harm returns what a rule takes from a tempod whose objects lie below root; "" if nothing. retention returns the
 // longest retention of the tenants whose names start with a text, 0 for no limit.
-func (r Rule) Harm(root string, retention func(tenantPrefix string) time.Duration) string {
+func (r LifecycleRule) Harm(root string, retention func(tenantPrefix string) time.Duration) string {
 	if root = strings.Trim(root, "/"); root != "" {
 		root += "/"
 	}
@@ -44,7 +43,7 @@ func (r Rule) Harm(root string, retention func(tenantPrefix string) time.Duratio
 	return fmt.Sprintf("after %d days the rule deletes or archives %s", r.Days, strings.Join(harms, ", and "))
 }
 
-func (r Rule) matchesAny(files ...string) bool {
+func (r LifecycleRule) matchesAny(files ...string) bool {
 	return slices.ContainsFunc(files, func(file string) bool { return strings.HasSuffix("/"+file, r.Suffix) })
 }
 

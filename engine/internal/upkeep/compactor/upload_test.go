@@ -1,4 +1,4 @@
-package cleanupload
+package compactor
 
 import (
 	"bytes"
@@ -45,7 +45,7 @@ func TestUpload(t *testing.T) {
 	} {
 		b := must(local.Open(t.TempDir()))
 		for _, without := range c.uploads {
-			if err := Upload(t.Context(), b, dir, m, without); err != nil {
+			if err := UploadWithout(t.Context(), b, dir, m, without); err != nil {
 				t.Fatalf("%s: %v", name, err)
 			}
 		}

@@ -1,39 +1,39 @@
-// Package holders decides from the records of disks whether acknowledged spans may be out of reach. tempod and ringctl
-// share these rules, so that ringctl announces exactly the losses that tempod then records.
-//
-// docs/decisions/0032-absent-replicas.md explains the design.
-package holders
+package ringapi
 
 import (
 	"fmt"
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
-// The values of [ringapi.Holder].Ring.
+// This file decides from the records of disks whether acknowledged spans may be out of reach. tempod and ringctl
+// share these rules, so that ringctl announces exactly the losses that tempod then records.
+//
+// docs/decisions/0032-absent-replicas.md explains the design.
+
+// The values of [Holder].Ring.
 const (
-	Ingesters  = "ingester"
-	LiveStores = "live-store"
-	Kafka      = "kafka"
+	HeldByIngesters  = "ingester"
+	HeldByLiveStores = "live-store"
+	HeldByKafka      = "kafka"
 )
 
-// Overlaps reports whether a holder may have spans between two times.
-func Overlaps(h *ringapi.Holder, from, to time.Time) bool {
+// HolderOverlaps reports whether a holder may have spans between two times.
+func HolderOverlaps(h *Holder, from, to time.Time) bool {
 	return !h.From.After(to) && !h.To.Before(from)
 }
 
-// Quorum returns the holders with which h may have all copies of a span, including h. It returns nil if every span of h
+// HolderQuorum returns the holders with which h may have all copies of a span, including h. It returns nil if every span of h
 // also has a copy on a disk outside away.
 //
 // For example, with three replicas for each key, two of them have acknowledged each span, so Copies is 2. One absent
 // disk is then no quorum. Two are a quorum if their times overlap, unless the copies were in different zones and both
 // disks are in one zone. Any disks may have shared keys, because the ring may have changed since.
-func Quorum(h *ringapi.Holder, away []ringapi.Holder) []ringapi.Holder {
+func HolderQuorum(h *Holder, away []Holder) []Holder {
 	for size := max(h.Copies, 1); size <= len(away); size++ {
-		group, places := []ringapi.Holder{*h}, map[string]bool{placeOf(h, h): true}
+		group, places := []Holder{*h}, map[string]bool{placeOf(h, h): true}
 		if size == 1 {
 			return group
 		}
@@ -59,30 +59,30 @@ func Quorum(h *ringapi.Holder, away []ringapi.Holder) []ringapi.Holder {
 	return nil
 }
 
-func mayShare(a, b *ringapi.Holder) bool {
-	return a.Ring == b.Ring && a.Partition == b.Partition && Overlaps(a, b.From, b.To)
+func mayShare(a, b *Holder) bool {
+	return a.Ring == b.Ring && a.Partition == b.Partition && HolderOverlaps(a, b.From, b.To)
 }
 
 // placeOf returns the unit that has at most one copy of a span which two holders share.
-func placeOf(h, other *ringapi.Holder) string {
+func placeOf(h, other *Holder) string {
 	if h.ZoneAware && other.ZoneAware && h.Zone != "" {
 		return "zone " + h.Zone
 	}
 	return "disk " + h.Disk
 }
 
-// Lost returns the disks in gone that may have the only copies of spans, if no disk in gone returns.
-func Lost(gone []ringapi.Holder) (lost []ringapi.Holder) {
+// LostHolders returns the disks in gone that may have the only copies of spans, if no disk in gone returns.
+func LostHolders(gone []Holder) (lost []Holder) {
 	for i := range gone {
-		if h := &gone[i]; !h.InKafka && h.State != ringapi.HolderUploaded && Quorum(h, gone) != nil {
+		if h := &gone[i]; !h.InKafka && h.State != HolderUploaded && HolderQuorum(h, gone) != nil {
 			lost = append(lost, *h)
 		}
 	}
 	return lost
 }
 
-// Extent describes the spans of some holders, such as "from 2030-01-02 10:00 to 10:20 UTC, for up to 50 % of the keys".
-func Extent(all ...ringapi.Holder) string {
+// HolderExtent describes the spans of some holders, such as "from 2030-01-02 10:00 to 10:20 UTC, for up to 50 % of the keys".
+func HolderExtent(all ...Holder) string {
 	from, to, percent := all[0].From, all[0].To, 0
 	for _, h := range all {
 		from, to = slices.MinFunc([]time.Time{from, h.From}, time.Time.Compare),
@@ -97,20 +97,20 @@ func Extent(all ...ringapi.Holder) string {
 	}
 	text := fmt.Sprintf("from %s to %s UTC", from.Format(dayAndTime), end)
 	switch first := all[0]; {
-	case first.Ring != Ingesters && !slices.ContainsFunc(all, func(h ringapi.Holder) bool {
+	case first.Ring != HeldByIngesters && !slices.ContainsFunc(all, func(h Holder) bool {
 		return h.Ring != first.Ring || h.Partition != first.Partition
 	}):
 		return fmt.Sprintf("%s, in partition %d", text, first.Partition)
 	case percent > 0: // each lost key is on at least as many of the disks as it has copies
-		copies := slices.MinFunc(all, func(a, b ringapi.Holder) int { return a.Copies - b.Copies }).Copies
+		copies := slices.MinFunc(all, func(a, b Holder) int { return a.Copies - b.Copies }).Copies
 		copies = max(1, min(copies, len(all)))
 		return fmt.Sprintf("%s, for up to %d %% of the keys", text, min(100, (percent+copies-1)/copies))
 	}
 	return text
 }
 
-// Names returns the names of some absences, sorted and each once.
-func Names(all []ringapi.Absence) (names []string) {
+// AbsentNames returns the names of some absences, sorted and each once.
+func AbsentNames(all []Absence) (names []string) {
 	for i := range all {
 		names = append(names, all[i].Name)
 	}
@@ -118,22 +118,22 @@ func Names(all []ringapi.Absence) (names []string) {
 	return slices.Compact(names)
 }
 
-// Of returns the records of some absences.
-func Of(all []ringapi.Absence) (records []ringapi.Holder) {
+// AbsentHolders returns the records of some absences.
+func AbsentHolders(all []Absence) (records []Holder) {
 	for i := range all {
 		records = append(records, all[i].Holder)
 	}
 	return records
 }
 
-// Describe names some absent disks, and the spans that depend on them.
-func Describe(all []ringapi.Absence) string {
-	return fmt.Sprintf("%s, with spans %s", humanize.List(Names(all), 5), Extent(Of(all)...))
+// DescribeAbsences names some absent disks, and the spans that depend on them.
+func DescribeAbsences(all []Absence) string {
+	return fmt.Sprintf("%s, with spans %s", humanize.List(AbsentNames(all), 5), HolderExtent(AbsentHolders(all)...))
 }
 
 // GiveUp returns the request that forgets some disks, whatever that loses.
-func GiveUp(all []ringapi.Absence) ringapi.ForgetDisks {
-	req := ringapi.ForgetDisks{Versions: map[string]int64{}, AcceptLoss: true}
+func GiveUp(all []Absence) ForgetDisks {
+	req := ForgetDisks{Versions: map[string]int64{}, AcceptLoss: true}
 	for i := range all {
 		req.Versions[all[i].Disk] = all[i].Version
 	}
