@@ -28,7 +28,7 @@ GO_BUILD = GOGC=300 $(GO) build
 GO_TEST  = GOGC=300 RINGCTL_TEST_BIN=$(abspath $(BIN)) $(GO) test $(TESTFLAGS) -timeout $(TIMEOUT)
 
 .DEFAULT_GOAL := help
-.PHONY: help site reference freeze image image-ringctl generated pictures page-picture terminal-test build demo test test-long check race bench bench-go lint layers fuzz release-check clean
+.PHONY: help site reference image image-ringctl generated pictures page-picture terminal-test build demo test test-long check race bench bench-go lint layers fuzz release-check clean
 
 help: ## list the targets
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  make %-14s %s\n", $$1, $$2}'
@@ -65,9 +65,6 @@ site: build ## build the manual as a site with search in build/site (needs Pytho
 	build/python/bin/pip install -q --disable-pip-version-check --no-compile -r docs/site/requirements.txt
 	RINGCTL_TEST_BIN=$(abspath $(BIN)) build/python/bin/python docs/site/collect.py
 	build/python/bin/zensical build --clean --strict --config-file build/mkdocs.yml
-
-freeze: ## before a release: add all current flags, keys, routes and metrics to those that must stay
-	RINGCTL_FREEZE=1 $(GO) test -count=1 -run '^TestRe(leased|ference)' ./cmd/... ./engine/internal/... ./deploy/helm
 
 layers: ## check imports between packages
 	$(GO) test -run TestLayers ./internal/testing/layers

@@ -82,3 +82,6 @@ func lookup(node any, path string) any {
 	}
 	return node
 }
+
+// tree is a YAML mapping.
+type tree = map[string]any

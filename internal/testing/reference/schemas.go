@@ -77,17 +77,3 @@ func (s Schemas) value(f protoreflect.FieldDescriptor) *jsonschema.Schema {
 	}
 	return &jsonschema.Schema{Type: "integer"}
 }
-
-// Fields returns the paths of all fields, such as Ring.instances.id.
-func (s Schemas) Fields() (paths []string) {
-	for name, schema := range s {
-		for schema.Items != nil {
-			schema = schema.Items
-		}
-		paths = append(paths, name)
-		for _, field := range Schemas(schema.Properties).Fields() {
-			paths = append(paths, name+"."+field)
-		}
-	}
-	return paths
-}

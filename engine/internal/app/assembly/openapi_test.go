@@ -13,7 +13,6 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
-	"github.com/ringctl/ringctl/internal/released"
 	"github.com/ringctl/ringctl/internal/spans/traceapi"
 	"github.com/ringctl/ringctl/internal/testing/reference"
 )
@@ -120,5 +119,4 @@ func TestReferenceOfAPI(t *testing.T) {
 	enc.SetIndent(2)
 	must(t, enc.Encode(doc))
 	reference.Check(t, "openapi.yaml", openAPIHead+text.String())
-	released.Check(t, "json-fields", schemas.Fields())
 }

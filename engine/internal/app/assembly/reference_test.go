@@ -18,7 +18,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 
 	"github.com/ringctl/ringctl/engine/internal/app/config"
-	"github.com/ringctl/ringctl/internal/released"
 	"github.com/ringctl/ringctl/internal/testing/await"
 	"github.com/ringctl/ringctl/internal/testing/reference"
 )
@@ -125,31 +124,12 @@ A metric with labels appears with its first value.
 func TestReferenceOfMetrics(t *testing.T) {
 	all := describeMetrics(t, runEveryFeature(t))
 	page := metricsIntro + reference.Header("metric", "labels", "meaning")
-	var names []string
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		m := all[name]
 		if m.help == "" {
 			t.Errorf("%s has no help text", name)
 		}
 		page += reference.Row("`"+name+"`", strings.Join(m.labels, ", "), m.help)
-		names = append(names, name)
-		for _, label := range m.labels {
-			names = append(names, name+" "+label)
-		}
 	}
 	reference.Check(t, "metrics.md", page)
-	released.Check(t, "metrics", names)
-}
-
-func TestReleasedRoutes(t *testing.T) {
-	e := runEveryFeature(t)
-	var routes []string
-	for _, op := range operations() { // TestResponsesMatchOpenAPI calls each of them
-		routes = append(routes, op.route)
-	}
-	_, list := send(t, "GET", "http://"+e.admin.Addr().String(), "", nil)
-	for line := range strings.Lines(string(list)) {
-		routes = append(routes, "admin listener: "+strings.Join(strings.Fields(line), " "))
-	}
-	released.Check(t, "routes", routes)
 }

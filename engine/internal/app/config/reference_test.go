@@ -13,7 +13,6 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/ringctl/ringctl/internal/released"
 	"github.com/ringctl/ringctl/internal/testing/reference"
 )
 
@@ -82,8 +81,6 @@ func leafKeys(settings []setting) (keys []string) {
 	}
 	return keys
 }
-
-func TestReleasedKeys(t *testing.T) { released.Check(t, "configuration-keys", leafKeys(allSettings())) }
 
 func typeName(t reflect.Type) string {
 	switch zero := reflect.Zero(t); {

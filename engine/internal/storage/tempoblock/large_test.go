@@ -14,6 +14,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/columnar"
 	"github.com/ringctl/ringctl/engine/internal/query/querytest"
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
+	"github.com/ringctl/ringctl/engine/internal/storage/tempoblock"
 	"github.com/ringctl/ringctl/engine/internal/support/budget"
 	"github.com/ringctl/ringctl/internal/testing/tempotest"
 	"github.com/ringctl/ringctl/internal/testing/testsize"
