@@ -16,6 +16,7 @@ import (
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ring/ringtest"
 )
 
 // state holds what ringctl read from a cluster at one moment: the view of one node, and the responses of processes.
@@ -164,7 +165,7 @@ func (d *decoder) partitions(s *state, key string) *partition.Desc {
 		}
 	}
 	for id, o := range s.Owners[key] {
-		ownerState, ok := partition.ParseOwnerState(o.State)
+		ownerState, ok := ringtest.ParseOwnerState(o.State)
 		d.known(ok, o.State)
 		desc.Owners[id] = partition.Owner{OwnedPartition: o.Partition, State: ownerState, UpdatedTimestamp: o.Since}
 	}

@@ -3,13 +3,13 @@ package partition
 import (
 	"bytes"
 	"crypto/sha256"
-	"encoding/binary"
 	"fmt"
 	"maps"
 	"slices"
 	"time"
 
 	"github.com/klauspost/compress/snappy"
+	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
@@ -39,15 +39,14 @@ func (d *Desc) AppendBinary(b []byte) ([]byte, error) {
 	for _, id := range slices.Sorted(maps.Keys(d.Partitions)) {
 		p := d.Partitions[id]
 		b = ring.AppendMessageField(b, 1, func(b []byte) []byte {
-			b = binary.AppendUvarint(ring.AppendTag(b, 1, ring.WireVarint), uint64(id))
+			b = protowire.AppendVarint(protowire.AppendTag(b, 1, protowire.VarintType), uint64(id))
 			return ring.AppendMessageField(b, 2, p.appendFields)
 		})
 	}
 	for _, id := range slices.Sorted(maps.Keys(d.Owners)) {
 		o := d.Owners[id]
 		b = ring.AppendMessageField(b, 2, func(b []byte) []byte {
-			b = binary.AppendUvarint(ring.AppendTag(b, 1, ring.WireBytes), uint64(len(id)))
-			b = append(b, id...)
+			b = protowire.AppendString(protowire.AppendTag(b, 1, protowire.BytesType), id)
 			return ring.AppendMessageField(b, 2, o.appendFields)
 		})
 	}

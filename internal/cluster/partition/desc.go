@@ -68,15 +68,6 @@ func (s OwnerState) String() string {
 	return strconv.Itoa(int(s))
 }
 
-// ParseOwnerState parses the result of [OwnerState.String].
-func ParseOwnerState(name string) (OwnerState, bool) {
-	if n := slices.Index(ownerStateNames[:], name); n >= 0 {
-		return OwnerState(n), true
-	}
-	n, err := strconv.ParseInt(name, 10, 32)
-	return OwnerState(n), err == nil
-}
-
 // Partition is one part of the key space.
 type Partition struct {
 	// ID is the number of the partition, normally the key of its entry.

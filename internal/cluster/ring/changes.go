@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"encoding/binary"
 	"maps"
+
+	"google.golang.org/protobuf/encoding/protowire"
 )
 
 // DecodeValueLike is [DecodeValue] for repeated reads of a ring: the result
@@ -110,7 +112,7 @@ func text(b []byte, known string) string {
 // TokensLike is [Reader.Tokens], but returns the known list if the field
 // encodes the same tokens. Its capacity is clipped, so appending copies it.
 func (r *Reader) TokensLike(dst, known []uint32) []uint32 {
-	if len(dst) == 0 && len(known) > 0 && r.typ == WireBytes {
+	if len(dst) == 0 && len(known) > 0 && r.typ == protowire.BytesType {
 		at := *r
 		if b := r.Bytes(); r.err == nil && encodes(b, known) {
 			return known[:len(known):len(known)]

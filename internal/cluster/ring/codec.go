@@ -1,12 +1,12 @@
 package ring
 
 import (
-	"encoding/binary"
 	"fmt"
 	"maps"
 	"slices"
 
 	"github.com/klauspost/compress/snappy"
+	"google.golang.org/protobuf/encoding/protowire"
 )
 
 // Codec is the name of the ring codec in messages.
@@ -41,8 +41,7 @@ func (d *Desc) AppendBinary(b []byte) ([]byte, error) {
 	for _, id := range d.EntryNames() {
 		i := d.Instances[id]
 		b = AppendMessageField(b, 1, func(b []byte) []byte {
-			b = binary.AppendUvarint(AppendTag(b, 1, WireBytes), uint64(len(id)))
-			b = append(b, id...)
+			b = protowire.AppendString(protowire.AppendTag(b, 1, protowire.BytesType), id)
 			return AppendMessageField(b, 2, i.appendFields)
 		})
 	}
@@ -63,8 +62,8 @@ func (i *Instance) appendFields(b []byte) []byte {
 	}
 	for _, k := range slices.Sorted(maps.Keys(i.Versions)) {
 		b = AppendMessageField(b, fieldVersions, func(b []byte) []byte {
-			b = binary.AppendUvarint(AppendTag(b, 1, WireVarint), k)
-			return binary.AppendUvarint(AppendTag(b, 2, WireVarint), i.Versions[k])
+			b = protowire.AppendVarint(protowire.AppendTag(b, 1, protowire.VarintType), k)
+			return protowire.AppendVarint(protowire.AppendTag(b, 2, protowire.VarintType), i.Versions[k])
 		})
 	}
 	return append(b, i.Unknown...)

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"google.golang.org/protobuf/encoding/protowire"
+
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/cluster/ring/ringtest"
 )
@@ -162,7 +164,7 @@ func TestPackedTokensLikeUvarint(t *testing.T) {
 			}
 			want = append(want, uint32(v))
 		}
-		field := binary.AppendUvarint(ring.AppendTag(nil, 6, ring.WireBytes), uint64(len(packed)))
+		field := protowire.AppendVarint(protowire.AppendTag(nil, 6, protowire.BytesType), uint64(len(packed)))
 		r := ring.NewReader(append(field, packed...))
 		if !r.Next() {
 			t.Fatal(r.Err())

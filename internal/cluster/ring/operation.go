@@ -18,19 +18,6 @@ const (
 	Reporting = Operation(0xffff)
 )
 
-// NewOperation returns an operation for which the given states are healthy, and
-// which the others extend.
-func NewOperation(healthy, extend []State) Operation {
-	var op Operation
-	for _, s := range healthy {
-		op |= stateBit(s)
-	}
-	for _, s := range extend {
-		op |= stateBit(s) << 16
-	}
-	return op
-}
-
 func stateBit(s State) Operation {
 	if uint32(s) > 15 {
 		return 0

@@ -85,7 +85,7 @@ func (r *Ring) hashOwners() uint64 {
 		for _, t := range i.Tokens {
 			buf = binary.BigEndian.AppendUint32(buf, t)
 		}
-		if i.ReadOnly { // earlier versions have the same hash for all other rings
+		if i.ReadOnly {
 			buf = append(buf, 1)
 		}
 		h.Write(binary.BigEndian.AppendUint32(buf, uint32(len(i.Tokens))))

@@ -151,7 +151,7 @@ func randomSetup(rng *rand.Rand) (*ring.Desc, ring.Config, time.Time) {
 
 var operations = []ring.Operation{
 	ring.Write, ring.WriteNoExtend, ring.Read, ring.Reporting,
-	ring.NewOperation([]ring.State{ring.Active, ring.Joining}, []ring.State{ring.Active, ring.Leaving}),
+	ringtest.NewOperation([]ring.State{ring.Active, ring.Joining}, []ring.State{ring.Active, ring.Leaving}),
 }
 
 func TestGetLikeReference(t *testing.T) {

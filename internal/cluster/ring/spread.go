@@ -4,8 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
-	"strings"
 )
 
 // The limits of the deterministic token generator. The first two are dskit's;
@@ -32,35 +30,6 @@ func SpreadMinimizing(instance, zone, n int, taken []uint32) ([]uint32, error) {
 	slices.Sort(used)
 	free := without(all, used)
 	return free[:min(max(n, 0), len(free))], nil
-}
-
-// SpreadMinimizingByName is [SpreadMinimizing] for an instance name that ends
-// in "-" and a number, in one of at most eight zones in any order.
-func SpreadMinimizingByName(name, zone string, zones []string, n int, taken []uint32) ([]uint32, error) {
-	instance, ok := Ordinal(name)
-	if !ok {
-		return nil, fmt.Errorf("%w: name %q does not end in - and a number", ErrNoSpreadTokens, name)
-	}
-	sorted := slices.Clone(zones)
-	slices.Sort(sorted)
-	number, ok := slices.BinarySearch(sorted, zone)
-	if !ok {
-		return nil, fmt.Errorf("%w: zone %q is not one of %q", ErrNoSpreadTokens, zone, sorted)
-	}
-	if len(zones) > SpreadZones {
-		return nil, fmt.Errorf("%w: %d zones, at most %d are possible", ErrNoSpreadTokens, len(zones), SpreadZones)
-	}
-	return SpreadMinimizing(instance, number, n, taken)
-}
-
-// Ordinal returns the number at the end of a name such as ingester-zone-a-12.
-func Ordinal(name string) (int, bool) {
-	dash := strings.LastIndexByte(name, '-')
-	if dash < 0 || strings.IndexFunc(name[dash+1:], func(c rune) bool { return c < '0' || c > '9' }) >= 0 {
-		return 0, false
-	}
-	n, err := strconv.Atoi(name[dash+1:])
-	return n, err == nil
 }
 
 // Spreader calculates the deterministic tokens of one zone, instance by

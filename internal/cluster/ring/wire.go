@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"math/bits"
 	"slices"
+
+	"google.golang.org/protobuf/encoding/protowire"
 )
 
 // Limits of decoded values. They are far above any real ring and keep a malicious
@@ -17,23 +19,9 @@ const (
 	MaxEntries = 1 << 17
 )
 
-// Protobuf wire types.
-const (
-	WireVarint  = 0
-	wireFixed64 = 1
-	WireBytes   = 2
-	wireStart   = 3
-	wireFixed32 = 5
-)
+var errWire = errors.New("unexpected wire type")
 
-var (
-	errTruncated = errors.New("truncated")
-	errOverflow  = errors.New("varint longer than ten bytes")
-	errField     = errors.New("field number zero or below")
-	errWire      = errors.New("unexpected wire type")
-)
-
-// Reader iterates over the fields of a protobuf message. It accepts over-long
+// Reader iterates over the fields of a protobuf message. It accepts padded
 // varints and any field order, and never reads beyond its buffer. After an
 // error, Next returns false and Err the error.
 //
@@ -43,8 +31,8 @@ type Reader struct {
 	buf   []byte
 	pos   int
 	start int
-	num   int32
-	typ   uint8
+	num   protowire.Number
+	typ   protowire.Type
 	err   error
 }
 
@@ -57,23 +45,23 @@ func (r *Reader) Next() bool {
 		return false
 	}
 	r.start = r.pos
-	tag := r.varint()
-	if r.err != nil {
-		return false
+	var n int
+	r.num, r.typ, n = protowire.ConsumeTag(r.buf[r.pos:])
+	r.advance(n)
+	return r.err == nil
+}
+
+// advance moves past the n bytes that a function of protowire has consumed. A negative n is its error.
+func (r *Reader) advance(n int) {
+	if n < 0 {
+		r.Fail(protowire.ParseError(n))
+		return
 	}
-	r.num, r.typ = int32(tag>>3), uint8(tag&7)
-	if r.num <= 0 {
-		r.err = errField
-		return false
-	}
-	return true
+	r.pos += n
 }
 
 // Num returns the number of the current field.
-func (r *Reader) Num() int32 { return r.num }
-
-// Type returns the wire type of the current field.
-func (r *Reader) Type() uint8 { return r.typ }
+func (r *Reader) Num() protowire.Number { return r.num }
 
 // Err returns the first error and its field.
 func (r *Reader) Err() error {
@@ -90,75 +78,34 @@ func (r *Reader) Fail(err error) {
 	}
 }
 
-func (r *Reader) varint() uint64 {
-	if r.pos < len(r.buf) && r.buf[r.pos] < 0x80 {
-		r.pos++
-		return uint64(r.buf[r.pos-1])
-	}
-	v, n := uvarint(r.buf[r.pos:])
-	if n <= 0 {
-		r.err = errTruncated
-		if n < 0 {
-			r.err = errOverflow
-		}
-		return 0
-	}
-	r.pos += n
-	return v
-}
-
-// uvarint reads a varint of at most ten bytes and drops bits over 64. n is 0
-// for a truncated and -1 for an over-long varint.
-func uvarint(b []byte) (v uint64, n int) {
-	for i, c := range b {
-		if i == 10 {
-			return 0, -1
-		}
-		v |= uint64(c&0x7f) << (7 * i)
-		if c < 0x80 {
-			return v, i + 1
-		}
-	}
-	if len(b) >= 10 {
-		return 0, -1
-	}
-	return 0, 0
-}
-
 // Varint reads the current field as a varint.
 func (r *Reader) Varint() uint64 {
-	if r.typ != WireVarint {
+	if r.typ != protowire.VarintType {
 		r.Fail(errWire)
 		return 0
 	}
-	return r.varint()
+	v, n := protowire.ConsumeVarint(r.buf[r.pos:])
+	r.advance(n)
+	return v
 }
 
 // Bytes reads the current field as length-delimited bytes that alias the
 // buffer.
 func (r *Reader) Bytes() []byte {
-	if r.typ != WireBytes {
+	if r.typ != protowire.BytesType {
 		r.Fail(errWire)
 		return nil
 	}
-	n := r.varint()
-	if r.err != nil {
-		return nil
-	}
-	if n > uint64(len(r.buf)-r.pos) {
-		r.err = errTruncated
-		return nil
-	}
-	b := r.buf[r.pos : r.pos+int(n)]
-	r.pos += int(n)
+	b, n := protowire.ConsumeBytes(r.buf[r.pos:])
+	r.advance(n)
 	return b
 }
 
 // Tokens appends the current field, a packed or a single uint32, to dst. It
 // truncates values to 32 bits.
 func (r *Reader) Tokens(dst []uint32) []uint32 {
-	if r.typ == WireVarint {
-		return append(dst, uint32(r.varint()))
+	if r.typ == protowire.VarintType {
+		return append(dst, uint32(r.Varint()))
 	}
 	b := r.Bytes()
 	if r.err != nil {
@@ -174,7 +121,7 @@ func (r *Reader) Tokens(dst []uint32) []uint32 {
 // Skip skips the current field and appends its bytes, including the tag, to
 // unknown.
 func (r *Reader) Skip(unknown []byte) []byte {
-	r.skip(r.typ, 0)
+	r.pass()
 	if r.err != nil {
 		return unknown
 	}
@@ -182,52 +129,7 @@ func (r *Reader) Skip(unknown []byte) []byte {
 }
 
 // pass skips the current field.
-func (r *Reader) pass() { r.skip(r.typ, 0) }
-
-func (r *Reader) skip(typ uint8, depth int) {
-	switch typ {
-	case WireVarint:
-		r.varint()
-	case wireFixed64:
-		r.advance(8)
-	case WireBytes:
-		if n := r.varint(); r.err == nil {
-			r.advance(n)
-		}
-	case wireStart:
-		r.skipGroup(depth)
-	case wireFixed32:
-		r.advance(4)
-	default:
-		r.Fail(errWire)
-	}
-}
-
-func (r *Reader) skipGroup(depth int) {
-	const endGroup, maxDepth = 4, 100
-	if depth > maxDepth {
-		r.Fail(errWire)
-	}
-	for r.err == nil {
-		if r.pos >= len(r.buf) {
-			r.err = errTruncated
-			return
-		}
-		tag := r.varint()
-		if tag&7 == endGroup {
-			return
-		}
-		r.skip(uint8(tag&7), depth+1)
-	}
-}
-
-func (r *Reader) advance(n uint64) {
-	if n > uint64(len(r.buf)-r.pos) {
-		r.err = errTruncated
-		return
-	}
-	r.pos += int(n)
-}
+func (r *Reader) pass() { r.advance(protowire.ConsumeFieldValue(r.num, r.typ, r.buf[r.pos:])) }
 
 // appendTokens decodes packed varints. It counts them first, eight bytes at a
 // time, to allocate the exact size.
@@ -256,12 +158,9 @@ func appendTokens(dst []uint32, b []byte) ([]uint32, error) {
 		pos += size
 	}
 	for pos < len(b) {
-		v, size := uvarint(b[pos:])
-		if size == 0 {
-			return dst, errTruncated
-		}
+		v, size := protowire.ConsumeVarint(b[pos:])
 		if size < 0 {
-			return dst, errOverflow
+			return dst, protowire.ParseError(size)
 		}
 		dst = append(dst, uint32(v))
 		pos += size
@@ -282,30 +181,24 @@ func countVarints(b []byte) int {
 	return n
 }
 
-// AppendTag appends a field tag.
-func AppendTag(b []byte, num int32, typ uint8) []byte {
-	return binary.AppendUvarint(b, uint64(num)<<3|uint64(typ))
-}
-
 // AppendVarintField appends a varint field, nothing for zero.
-func AppendVarintField(b []byte, num int32, v uint64) []byte {
+func AppendVarintField(b []byte, num protowire.Number, v uint64) []byte {
 	if v == 0 {
 		return b
 	}
-	return binary.AppendUvarint(AppendTag(b, num, WireVarint), v)
+	return protowire.AppendVarint(protowire.AppendTag(b, num, protowire.VarintType), v)
 }
 
 // AppendStringField appends a string field, nothing for an empty string.
-func AppendStringField(b []byte, num int32, s string) []byte {
+func AppendStringField(b []byte, num protowire.Number, s string) []byte {
 	if s == "" {
 		return b
 	}
-	b = binary.AppendUvarint(AppendTag(b, num, WireBytes), uint64(len(s)))
-	return append(b, s...)
+	return protowire.AppendString(protowire.AppendTag(b, num, protowire.BytesType), s)
 }
 
 // AppendTokensField appends a packed uint32 field, nothing for an empty list.
-func AppendTokensField(b []byte, num int32, tokens []uint32) []byte {
+func AppendTokensField(b []byte, num protowire.Number, tokens []uint32) []byte {
 	if len(tokens) == 0 {
 		return b
 	}
@@ -332,8 +225,8 @@ func AppendTokensField(b []byte, num int32, tokens []uint32) []byte {
 // AppendMessageField appends a length-delimited field, also an empty one. body
 // appends the message to its argument; the length is inserted afterwards, so
 // that no size is calculated in advance.
-func AppendMessageField(b []byte, num int32, body func([]byte) []byte) []byte {
-	b = AppendTag(b, num, WireBytes)
+func AppendMessageField(b []byte, num protowire.Number, body func([]byte) []byte) []byte {
+	b = protowire.AppendTag(b, num, protowire.BytesType)
 	mark := len(b)
 	const room = 3 // bytes reserved for the length, exact for 16 KiB to 2 MiB
 	b = append(b, 0, 0, 0)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ring/ringtest"
 )
 
 // ringJSON is a ring in the vectors.
@@ -142,7 +143,7 @@ func (r partitionRingJSON) desc() (*partition.Desc, error) {
 		}
 	}
 	for id, j := range r.Owners {
-		state, ok := partition.ParseOwnerState(j.State)
+		state, ok := ringtest.ParseOwnerState(j.State)
 		if !ok {
 			return nil, fmt.Errorf("owner %q: unreadable state %q", id, j.State)
 		}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/internal/cluster/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ring/ringtest"
 )
 
 // operation returns the ring operation for a name in the vectors.
@@ -68,7 +69,7 @@ func checkOperation(raw json.RawMessage) error {
 	}
 	op, err := operation(c.Op)
 	if err != nil {
-		op = ring.NewOperation(healthy, extend)
+		op = ringtest.NewOperation(healthy, extend)
 	}
 	if uint32(op) != c.Bitmap {
 		return fmt.Errorf("bitmap %d, want %d", uint32(op), c.Bitmap)

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/ringctl/ringctl/internal/cluster/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ring/ringtest"
 )
 
 func checkSpreadTokens(raw json.RawMessage) error {
@@ -57,7 +58,7 @@ func checkSpreadNames(raw json.RawMessage) error {
 	if err := json.Unmarshal(raw, &c); err != nil {
 		return err
 	}
-	tokens, err := ring.SpreadMinimizingByName(c.Instance, c.Zone, c.Zones, ring.SpreadTokens, nil)
+	tokens, err := ringtest.SpreadMinimizingByName(c.Instance, c.Zone, c.Zones, ring.SpreadTokens, nil)
 	if (err != nil) != c.Error {
 		return fmt.Errorf("error %v, want %v", err, c.Error)
 	}
