@@ -585,7 +585,7 @@ func TestDepthLimitIsTheSameEverywhere(t *testing.T) {
 		}
 		decoded := DecodeSpan(AppendSpan(nil, &s), &Span{})
 		text, written := AppendJSON(nil, raw, JSONOptions{})
-		_, _, truncated := Truncate(nil, raw, 1)
+		_, _, truncated := truncate(nil, raw, 1)
 		errs := []error{checked, decoded, written, truncated}
 		if written == nil {
 			_, read := FromJSON(nil, text)

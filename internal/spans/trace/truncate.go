@@ -9,14 +9,9 @@ import (
 // values to at most limit bytes without splitting characters. The error is a
 // [*MalformedError].
 //
-// It copies everything; [Batch.LargestField] tells whether it is needed.
-func Truncate(dst, otlp []byte, limit int) (out []byte, cuts Cuts, err error) {
-	return TruncateAndReport(dst, otlp, limit, func([]byte, int) {})
-}
-
-// TruncateAndReport is [Truncate] that reports each cut, with the key of its attribute and the former length of the
-// text. Not for use outside this module.
-func TruncateAndReport(dst, otlp []byte, limit int, report func(key []byte, length int)) ([]byte, Cuts, error) {
+// It copies everything; [Batch.LargestField] tells whether it is needed. report gets each cut, with the key of
+// its attribute and the former length of the text.
+func Truncate(dst, otlp []byte, limit int, report func(key []byte, length int)) ([]byte, Cuts, error) {
 	t := truncater{out: dst, limit: limit, report: report}
 	if bad := t.message(otlp, msgTracesData, &t.cuts.Span, 0); bad != nil {
 		return dst, Cuts{}, bad

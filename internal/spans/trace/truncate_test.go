@@ -17,7 +17,7 @@ func TestTruncateAgreesWithGoogle(t *testing.T) {
 		d := g.data(20)
 		raw := mustMarshal(t, d)
 		limit := g.IntN(40)
-		out, cuts, err := Truncate([]byte("x"), raw, limit)
+		out, cuts, err := truncate([]byte("x"), raw, limit)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -30,7 +30,7 @@ func TestTruncateAgreesWithGoogle(t *testing.T) {
 		if err := b.Reset(raw); err != nil {
 			t.Fatal(err)
 		}
-		same, none, err := Truncate(nil, raw, b.LargestField())
+		same, none, err := truncate(nil, raw, b.LargestField())
 		if err != nil || none.Total() != 0 || !bytes.Equal(same, raw) {
 			t.Fatalf("seed %d: a string is longer than LargestField: %v, %v", seed, none, err)
 		}
@@ -91,7 +91,7 @@ func TestTruncateFindsTextBehindScalars(t *testing.T) {
 		return b.Append(nil)
 	}
 	for limit := 99; limit < 131; limit++ {
-		if got, _, err := Truncate(nil, export(1000), limit); err != nil || !bytes.Equal(got, export(limit)) {
+		if got, _, err := truncate(nil, export(1000), limit); err != nil || !bytes.Equal(got, export(limit)) {
 			t.Errorf("limit %d: got %d bytes and the error %v, want %d", limit, len(got), err, len(export(limit)))
 		}
 	}
@@ -104,13 +104,18 @@ func FuzzTruncate(f *testing.F) {
 		if limit < 0 || len(raw) > 1<<16 {
 			return
 		}
-		out, _, err := Truncate(nil, raw, limit)
+		out, _, err := truncate(nil, raw, limit)
 		if err != nil {
 			return
 		}
-		again, cuts, err := Truncate(nil, out, limit)
+		again, cuts, err := truncate(nil, out, limit)
 		if err != nil || cuts.Total() != 0 || !bytes.Equal(again, out) {
 			t.Fatalf("not stable: %v %v", cuts, err)
 		}
 	})
+}
+
+// truncate is [Truncate] without a report of the cuts.
+func truncate(dst, otlp []byte, limit int) ([]byte, Cuts, error) {
+	return Truncate(dst, otlp, limit, func([]byte, int) {})
 }

@@ -32,7 +32,7 @@ func (d *Distributor) truncateAttributes(tenantID string, limit int, b *trace.Ba
 					", or the same key in the tenant's overrides; 0 is no limit")
 		}
 	}
-	short, cuts, err := trace.TruncateAndReport(make([]byte, 0, len(b.Raw())), b.Raw(), limit, report)
+	short, cuts, err := trace.Truncate(make([]byte, 0, len(b.Raw())), b.Raw(), limit, report)
 	if err != nil || cuts.Total() == 0 {
 		return "", err
 	}
