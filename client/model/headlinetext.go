@@ -22,16 +22,7 @@ func (h Headline) String() string { return string(h.Verdict) + "  " + h.Text }
 // Lines returns the text in lines of at most width characters, unless a single word is longer.
 func (h Headline) Lines(width int) []string { return wrap(h.Text, width) }
 
-func wrap(text string, width int) (lines []string) {
-	for word := range strings.FieldsSeq(text) {
-		if last := len(lines) - 1; last >= 0 && utf8.RuneCountInString(lines[last]+word) < width {
-			lines[last] += " " + word
-		} else {
-			lines = append(lines, word)
-		}
-	}
-	return lines
-}
+func wrap(text string, width int) []string { return humanize.Wrap(text, width, utf8.RuneCountInString) }
 
 func fitsHeadline(text string) bool {
 	lines := wrap(text, headlineWidth)

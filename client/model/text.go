@@ -32,25 +32,7 @@ func (s *Snapshot) NotFound(what, name string, known []string) error {
 }
 
 // Nearest returns up to three similar names, nearest first.
-func Nearest(name string, names []string) []string {
-	type near struct {
-		name string
-		d    int
-	}
-	var found []near
-	limit := max(2, len(name)/3)
-	for _, n := range slices.Compact(slices.Sorted(slices.Values(names))) {
-		if d := humanize.EditDistance(name, n, limit); d <= limit || strings.Contains(n, name) && name != "" {
-			found = append(found, near{n, d})
-		}
-	}
-	slices.SortStableFunc(found, func(a, b near) int { return a.d - b.d })
-	var out []string
-	for i := 0; i < len(found) && i < 3; i++ {
-		out = append(out, found[i].name)
-	}
-	return out
-}
+func Nearest(name string, names []string) []string { return humanize.Nearest(name, names) }
 
 // Summary describes a quorum in a few characters.
 func (q *Quorum) Summary() string {

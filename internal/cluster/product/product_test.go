@@ -109,13 +109,14 @@ func TestRecentData(t *testing.T) {
 }
 
 // TestNoOtherCodeNamesAProduct looks for the name of a product as a string in ringctl. The demo and the pictures run
-// tempod, and loadtest imitates it, so they may name it.
+// tempod, loadtest imitates it, and spanlog is its Kafka client, so they may name it.
 func TestNoOtherCodeNamesAProduct(t *testing.T) {
 	var names []string
 	for _, p := range product.All() {
 		names = append(names, p.Name, p.Title)
 	}
-	exempt := regexp.MustCompile(`_test\.go$|/(product|demo|pictures|testbin|loadtest|exploretest)/|/democommand\.go$`)
+	exempt := regexp.MustCompile(
+		`_test\.go$|/(product|demo|pictures|testbin|loadtest|exploretest|spanlog)/|/democommand\.go$`)
 	files := token.NewFileSet()
 	for _, root := range []string{"client", "cmd/ringctl", "tui", "internal"} {
 		err := filepath.WalkDir(filepath.Join("..", "..", "..", root), func(path string, _ fs.DirEntry, err error) error {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/prometheus/common/model"
+	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 // Config is the configuration of a process.
@@ -52,11 +52,8 @@ func (c Condition) Shown(cfg Config) bool {
 // Duration converts the value of a setting, in Go's or Prometheus' notation. It is zero for any other value.
 func Duration(value any) time.Duration {
 	text, _ := value.(string)
-	if d, err := time.ParseDuration(text); err == nil {
-		return d
-	}
-	d, _ := model.ParseDuration(text) // it has days and weeks
-	return time.Duration(d)
+	d, _ := humanize.ParseDuration(text)
+	return d
 }
 
 // Wait is a time that follows from settings: the longest term of Longest, plus all terms of Plus.

@@ -10,7 +10,6 @@ import (
 	"maps"
 	"net"
 	"net/http"
-	"os"
 	"slices"
 	"strings"
 	"time"
@@ -20,6 +19,8 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/oauth"
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
+
+	"github.com/ringctl/ringctl/internal/support/textfile"
 )
 
 // auth returns how to log in, nil for not at all. Credentials are fetched at each login.
@@ -59,7 +60,7 @@ func (c *Config) oauthToken(ctx context.Context) (oauth.Auth, error) {
 		a.Extensions = maps.Clone(*c.OAuthExtensions)
 	}
 	if c.SASLTokenFile != "" {
-		token, err := os.ReadFile(c.SASLTokenFile)
+		token, err := textfile.Read(c.SASLTokenFile)
 		a.Token = strings.TrimSpace(string(token))
 		return a, err
 	}
@@ -115,7 +116,7 @@ func readCredentials(ctx context.Context, file, socket string, timeout time.Dura
 	var text []byte
 	switch {
 	case file != "":
-		text, err = os.ReadFile(file)
+		text, err = textfile.Read(file)
 	case socket != "":
 		text, err = getFromSocket(ctx, socket, cmp.Or(timeout, 10*time.Second))
 	default:

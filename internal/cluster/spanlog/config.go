@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"os"
 	"strings"
 	"time"
 
@@ -14,6 +13,7 @@ import (
 
 	"github.com/ringctl/ringctl/internal/support/secret"
 	"github.com/ringctl/ringctl/internal/support/security"
+	"github.com/ringctl/ringctl/internal/support/textfile"
 )
 
 // Secret is a string that prints as stars.
@@ -161,7 +161,7 @@ func (c *Config) tls() (*tls.Config, error) {
 		return nil, fmt.Errorf("ingest.kafka: %w", err)
 	}
 	if c.TLSCAPath != "" {
-		pem, err := os.ReadFile(c.TLSCAPath)
+		pem, err := textfile.Read(c.TLSCAPath)
 		if err != nil {
 			return nil, fmt.Errorf("ingest.kafka.tls_ca_path: %w", err)
 		}

@@ -22,6 +22,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/ringctl/ringctl/internal/spans/tenant"
+	"github.com/ringctl/ringctl/internal/support/textfile"
 )
 
 // Access is an operation that a token permits.
@@ -86,7 +87,7 @@ func (t *Tokens) load() error {
 		return fmt.Errorf("read tokens: %w", err)
 	}
 	defer f.Close() //nolint:errcheck // only read
-	text, err := io.ReadAll(io.LimitReader(f, maxFile))
+	text, err := io.ReadAll(io.LimitReader(textfile.NewReader(f), maxFile))
 	if err != nil {
 		return fmt.Errorf("read tokens: %w", err)
 	}

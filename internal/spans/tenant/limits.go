@@ -5,8 +5,9 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
+
+	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 // Limits bounds what one tenant may use. Names and meaning are those of Tempo's
@@ -181,7 +182,7 @@ func (l *Limits) durations() []count {
 }
 
 // Duration is a time span in the notation of Prometheus or Go: "90s", "1h30m",
-// "14d", "2w", "0".
+// "14d", "1y", "0".
 type Duration time.Duration
 
 // Std converts to time.Duration.
@@ -201,32 +202,10 @@ func (d Duration) MarshalText() ([]byte, error) { return []byte(d.String()), nil
 
 // UnmarshalText implements encoding.TextUnmarshaler.
 func (d *Duration) UnmarshalText(b []byte) error {
-	s := string(b)
-	var total time.Duration
-	for _, unit := range []struct {
-		letter byte
-		length time.Duration
-	}{{'w', 7 * 24 * time.Hour}, {'d', 24 * time.Hour}} {
-		i := strings.IndexByte(s, unit.letter)
-		if i < 0 {
-			continue
-		}
-		n, err := strconv.ParseUint(s[:i], 10, 16)
-		if err != nil {
-			return fmt.Errorf("bad duration %q", b)
-		}
-		total += time.Duration(n) * unit.length
-		s = s[i+1:]
+	parsed, err := humanize.ParseDuration(string(b))
+	if err != nil {
+		return fmt.Errorf("%q is not a duration; %w", b, err)
 	}
-	if s != "" {
-		rest, err := time.ParseDuration(s)
-		if err != nil || (total > 0 && rest < 0) || total+rest < total && rest > 0 {
-			return fmt.Errorf("bad duration %q, want one such as 90s, 1h30m or 14d", b)
-		}
-		total += rest
-	} else if len(b) == 0 {
-		return errors.New("empty duration")
-	}
-	*d = Duration(total)
+	*d = Duration(parsed)
 	return nil
 }

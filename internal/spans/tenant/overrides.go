@@ -1,13 +1,11 @@
 package tenant
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
-	"reflect"
 	"slices"
+	"time"
 
 	"go.yaml.in/yaml/v3"
 
@@ -27,6 +25,28 @@ type Overrides struct {
 	defaults Limits // with the wildcard entry merged in
 	tenants  map[string]Limits
 	ignored  map[string][]string // by entry: limits of Tempo without a meaning here
+	written  Written
+}
+
+// Written has the limits in a runtime file that delete data, by entry. The merged limits cannot tell a written value
+// from an inherited one. The maps are read-only.
+type Written struct {
+	Retentions map[string]time.Duration
+	Sizes      map[string]int64
+}
+
+// note adds the limits that an entry sets itself.
+func (w Written) note(name string, entry *yaml.Node, merged Compaction) {
+	isSet := func(key string) bool {
+		value := yamltree.Get(entry, "compaction", key)
+		return value != nil && value.ShortTag() != "!!null"
+	}
+	if isSet("block_retention") {
+		w.Retentions[name] = merged.BlockRetention.Std()
+	}
+	if isSet("max_stored_bytes") {
+		w.Sizes[name] = merged.MaxStoredBytes
+	}
 }
 
 // NewOverrides returns Overrides with the same limits for every tenant.
@@ -48,19 +68,28 @@ func ParseOverrides(data []byte, defaults Limits) (*Overrides, error) {
 	var file struct {
 		Overrides map[string]yaml.Node `yaml:"overrides"`
 	}
-	if err := strict(data, &file); err != nil {
+	var doc yaml.Node
+	if err := yaml.Unmarshal(data, &doc); err != nil {
 		return nil, fmt.Errorf("overrides: %w", err)
 	}
+	for _, root := range doc.Content { // an empty file has none
+		yamltree.Resolve(root)
+		if err := yamltree.Decode(root, &file); err != nil {
+			return nil, fmt.Errorf("overrides: %w", err)
+		}
+	}
 	o := &Overrides{defaults: defaults, tenants: make(map[string]Limits, len(file.Overrides)), ignored: map[string][]string{}}
+	o.written = Written{Retentions: map[string]time.Duration{}, Sizes: map[string]int64{}}
 	var errs []error
 	read := func(name string, node yaml.Node) Limits {
 		if ignored := adapt(&node); len(ignored) > 0 {
 			o.ignored[name] = ignored
 		}
 		l, err := merged(o.defaults, &node)
-		if err = errors.Join(err, l.Validate()); err != nil {
+		if err != nil {
 			errs = append(errs, fmt.Errorf("overrides of tenant %q, line %d: %w", name, node.Line, err))
 		}
+		o.written.note(name, &node, l.Compaction)
 		return l
 	}
 	if node, ok := file.Overrides[Wildcard]; ok {
@@ -96,38 +125,15 @@ func (o *Overrides) Tenants() []string { return sortedKeys(o.tenants) }
 // Ignored returns the limits in the entry of a tenant, or the wildcard, that have no meaning here.
 func (o *Overrides) Ignored(id string) []string { return o.ignored[id] }
 
+// Written returns the retentions and size limits that are written in the runtime file.
+func (o *Overrides) Written() Written { return o.written }
+
 func sortedKeys[V any](m map[string]V) []string {
 	return slices.Sorted(maps.Keys(m))
 }
 
-// merged decodes node over base. Node.Decode has no strict mode, so the entry is
-// encoded and decoded again, below empty lines that preserve its line numbers. An
-// entry cannot refer to an anchor outside itself.
-func merged(base Limits, node *yaml.Node) (Limits, error) {
-	if node.IsZero() || node.Tag == "!!null" {
-		return base, nil
-	}
-	text, err := yaml.Marshal(node)
-	if err != nil {
-		return base, err
-	}
-	text = append(bytes.Repeat([]byte("\n"), max(node.Line-1, 0)), text...)
-	err = strict(text, &base)
-	if err == nil {
-		return base, nil
-	}
-	wrong := yamltree.WrongValues(node, reflect.TypeFor[Limits]())
-	if all, ok := errors.AsType[*yaml.TypeError](err); len(wrong) == 0 || (ok && len(all.Errors) > len(wrong)) {
-		wrong = append(wrong, err) // it has the unknown keys
-	}
-	return base, errors.Join(wrong...)
-}
-
-func strict(data []byte, v any) error {
-	d := yaml.NewDecoder(bytes.NewReader(data))
-	d.KnownFields(true)
-	if err := d.Decode(v); err != nil && !errors.Is(err, io.EOF) {
-		return err
-	}
-	return nil
+// merged returns base with the limits of an entry, and checks the result.
+func merged(base Limits, entry *yaml.Node) (Limits, error) {
+	err := yamltree.Decode(entry, &base)
+	return base, errors.Join(err, base.Validate())
 }

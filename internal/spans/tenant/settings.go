@@ -99,10 +99,8 @@ func (s Settings) Over(l Limits) (Limits, error) {
 	if err != nil {
 		return l, err
 	}
-	node.Style = yaml.FlowStyle // so that errors name no lines that the document does not have
 	adapt(node)
-	out, err := merged(l, node)
-	return out, errors.Join(err, out.Validate())
+	return merged(l, node)
 }
 
 // SettingsOf returns the limits in l that a tenant can set.
@@ -158,7 +156,7 @@ func (s Settings) Conflicts(own, defaults Limits) ([]string, error) {
 // WithSettings returns the overrides with the settings of tenants merged over their limits. It leaves out settings that are
 // not valid with these limits and returns an error for them.
 func (o *Overrides) WithSettings(settings map[string]Settings) (*Overrides, error) {
-	out := &Overrides{defaults: o.defaults, ignored: o.ignored, tenants: maps.Clone(o.tenants)}
+	out := &Overrides{defaults: o.defaults, ignored: o.ignored, written: o.written, tenants: maps.Clone(o.tenants)}
 	if out.tenants == nil {
 		out.tenants = map[string]Limits{}
 	}

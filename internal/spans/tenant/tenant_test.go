@@ -80,6 +80,7 @@ func TestDefaultsAreValid(t *testing.T) {
 func TestDuration(t *testing.T) {
 	for text, want := range map[string]time.Duration{
 		"0": 0, "0s": 0, "90s": 90 * time.Second, "1h30m": 90 * time.Minute, "14d": 14 * 24 * time.Hour, "1w2d3h": (9*24 + 3) * time.Hour, "336h": 336 * time.Hour,
+		"1y": 365 * 24 * time.Hour, "1.5d": 36 * time.Hour,
 	} {
 		var d tenant.Duration
 		if err := d.UnmarshalText([]byte(text)); err != nil || d.Std() != want {
@@ -90,7 +91,7 @@ func TestDuration(t *testing.T) {
 			t.Errorf("%s printed as %s: %v", text, d, err)
 		}
 	}
-	for _, text := range []string{"", "d", "1", "-1d", "1d1w", "1d-5h", "x", "99999w", "200000000h"} {
+	for _, text := range []string{"", "d", "1", "1d-5h", "x", "99999w", "200000000h"} {
 		var d tenant.Duration
 		if err := d.UnmarshalText([]byte(text)); err == nil {
 			t.Errorf("%q: %v", text, d)

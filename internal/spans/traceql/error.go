@@ -64,20 +64,15 @@ func errorAt(query string, pos int, message, suggestion string) *Error {
 	}
 }
 
-// nearest returns the candidate closest to word, or an empty string if none is close. Words of up to three letters may
-// differ in one.
-func nearest(word string, candidates []string) string {
-	best, dist := "", 1+len(word)/3
+// nearest returns the keyword of which word is a typo, or an empty string. Any other word is probably the name of an
+// attribute, and that includes a part of a keyword, such as "service", and a short word that differs in two letters.
+func nearest(word string, keywords []string) string {
+	limit := 1 + len(word)/3
 	if len(word) <= 3 {
-		dist = 1
+		limit = 1
 	}
-	for _, c := range candidates {
-		if strings.EqualFold(c, word) {
-			return c
-		}
-		if d := humanize.EditDistance(word, c, dist); d <= dist && (best == "" || d < dist) {
-			best, dist = c, d
-		}
+	if near := humanize.Within(word, keywords, limit); len(near) > 0 {
+		return near[0]
 	}
-	return best
+	return ""
 }

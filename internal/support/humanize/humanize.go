@@ -1,4 +1,5 @@
-// Package humanize formats lists and durations for messages, and measures typos for suggestions.
+// Package humanize reads and writes values as people do: it parses durations and times, formats numbers and lists,
+// wraps text, and finds the name that a typo stands for.
 package humanize
 
 import (
@@ -38,29 +39,6 @@ func Duration(d time.Duration) string {
 		s = strings.TrimSuffix(s, "0m")
 	}
 	return s
-}
-
-// EditDistance returns the Levenshtein distance of two words. A result above limit may be too low.
-func EditDistance(a, b string, limit int) int {
-	if d := len(a) - len(b); d > limit || -d > limit {
-		return limit + 1
-	}
-	prev := make([]int, len(b)+1)
-	for j := range prev {
-		prev[j] = j
-	}
-	for i := 1; i <= len(a); i++ {
-		diag := prev[0]
-		prev[0] = i
-		for j := 1; j <= len(b); j++ {
-			cost := diag
-			if a[i-1] != b[j-1] {
-				cost = 1 + min(diag, prev[j], prev[j-1])
-			}
-			diag, prev[j] = prev[j], cost
-		}
-	}
-	return prev[len(b)]
 }
 
 // Count returns a number with its noun: "1 node", "2 nodes".

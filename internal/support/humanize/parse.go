@@ -10,19 +10,22 @@ import (
 	"time"
 )
 
-var daysOrWeeks = regexp.MustCompile(`[0-9.]+[dw]`)
+var (
+	longUnit = regexp.MustCompile(`[0-9.]+[dwy]`)
+	hoursIn  = map[byte]float64{'d': 24, 'w': 7 * 24, 'y': 365 * 24}
+)
 
-// ParseDuration is [time.ParseDuration] with days of 24 hours and weeks: "1w2d", "1.5d", "9d4h".
+// ParseDuration reads every duration that a user gives to ringctl or tempod. It is [time.ParseDuration] with days of 24
+// hours, weeks, and years of 365 days: "1.5h", "1d12h", "1y". Go's parser alone lacks these units, and the parser of
+// Prometheus lacks fractions and the units below a millisecond.
 func ParseDuration(text string) (time.Duration, error) {
-	d, err := time.ParseDuration(daysOrWeeks.ReplaceAllStringFunc(text, func(part string) string {
-		n, err := strconv.ParseFloat(part[:len(part)-1], 64)
+	d, err := time.ParseDuration(longUnit.ReplaceAllStringFunc(text, func(part string) string {
+		last := len(part) - 1
+		n, err := strconv.ParseFloat(part[:last], 64)
 		if err != nil {
 			return part
 		}
-		if strings.HasSuffix(part, "w") {
-			n *= 7
-		}
-		return strconv.FormatFloat(n*24, 'f', -1, 64) + "h"
+		return strconv.FormatFloat(n*hoursIn[part[last]], 'f', -1, 64) + "h"
 	}))
 	if err != nil {
 		return 0, errors.New("use a duration with a unit, such as 90s, 1h30m, 7d or 2w")

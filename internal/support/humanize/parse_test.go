@@ -11,12 +11,13 @@ func TestParseDuration(t *testing.T) {
 	for text, want := range map[string]time.Duration{
 		"0": 0, "90s": 90 * time.Second, "7d": 7 * day, "1.5d": 36 * time.Hour, "2w": 14 * day,
 		"1w2d3h4m": 9*day + 3*time.Hour + 4*time.Minute, "-1d12h": -36 * time.Hour,
+		"1y": 365 * day, "1y1w1d": 373 * day, "1.5h": 90 * time.Minute, "250us": 250 * time.Microsecond,
 	} {
 		if got, err := ParseDuration(text); got != want || err != nil {
 			t.Errorf("%q: got %v, %v, want %v", text, got, err, want)
 		}
 	}
-	for _, text := range []string{"", "7", "d", "1..2d", "7days", "99999999w", "1d-2h"} {
+	for _, text := range []string{"", "7", "d", "1..2d", "7days", "99999999w", "1d-2h", "293y"} {
 		if got, err := ParseDuration(text); err == nil {
 			t.Errorf("%q: got %v, want an error", text, got)
 		}

@@ -12,7 +12,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -20,6 +19,7 @@ import (
 
 	"github.com/ringctl/ringctl/internal/support/clock"
 	"github.com/ringctl/ringctl/internal/support/naming"
+	"github.com/ringctl/ringctl/internal/support/textfile"
 )
 
 // ServiceAccount is the directory in which Kubernetes mounts the credentials of a pod.
@@ -43,8 +43,8 @@ type Client struct {
 
 // InCluster returns the client and the namespace of the service account in dir. server is a HOST:PORT.
 func InCluster(server, dir string) (c *Client, namespace string, err error) {
-	name, nameErr := os.ReadFile(filepath.Join(dir, "namespace"))
-	ca, err := os.ReadFile(filepath.Join(dir, "ca.crt"))
+	name, nameErr := textfile.Read(filepath.Join(dir, "namespace"))
+	ca, err := textfile.Read(filepath.Join(dir, "ca.crt"))
 	roots := x509.NewCertPool()
 	if err == nil && !roots.AppendCertsFromPEM(ca) {
 		err = errors.New("ca.crt contains no certificate")
@@ -65,7 +65,7 @@ func (c *Client) send(ctx context.Context, method, path string, content []byte) 
 	}
 	req.Header.Set("Content-Type", "application/json")
 	if c.TokenFile != "" {
-		token, err := os.ReadFile(c.TokenFile)
+		token, err := textfile.Read(c.TokenFile)
 		if err != nil {
 			return nil, err
 		}

@@ -13,6 +13,8 @@ import (
 	"os"
 	"path/filepath"
 	"time"
+
+	"github.com/ringctl/ringctl/internal/support/textfile"
 )
 
 // The validity of the certificates for test clusters.
@@ -57,14 +59,14 @@ const NodeName = clusterName
 
 // authority returns the certificate authority in the files, or creates it.
 func authority(certPath, keyPath string, now time.Time) (*x509.Certificate, ed25519.PrivateKey, error) {
-	certPEM, err := os.ReadFile(certPath)
+	certPEM, err := textfile.Read(certPath)
 	if errors.Is(err, fs.ErrNotExist) {
 		return newAuthority(certPath, keyPath, now)
 	}
 	if err != nil {
 		return nil, nil, err
 	}
-	keyPEM, err := os.ReadFile(keyPath)
+	keyPEM, err := textfile.Read(keyPath)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -6,9 +6,10 @@ import (
 	"crypto/x509"
 	"encoding/pem"
 	"fmt"
-	"os"
 	"slices"
 	"time"
+
+	"github.com/ringctl/ringctl/internal/support/textfile"
 )
 
 // Expiry is the validity of the certificate that limits the use of a file.
@@ -37,8 +38,8 @@ func (s *Source) Expiries() []Expiry {
 
 // ReadExpiries returns those of a certificate and a CA. It skips a file that it cannot read; its user reports that.
 func ReadExpiries(certPath, caPath string) []Expiry {
-	cert, _ := os.ReadFile(certPath)
-	ca, _ := os.ReadFile(caPath)
+	cert, _ := textfile.Read(certPath)
+	ca, _ := textfile.Read(caPath)
 	return expiries(certPath, cert, caPath, ca)
 }
 

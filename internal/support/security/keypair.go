@@ -4,7 +4,8 @@ import (
 	"bytes"
 	"crypto/tls"
 	"errors"
-	"os"
+
+	"github.com/ringctl/ringctl/internal/support/textfile"
 )
 
 var errPassphrase = errors.New("the key is encrypted with a passphrase, which is not supported; " +
@@ -25,11 +26,11 @@ func KeyPair(cert, key []byte) (tls.Certificate, error) {
 
 // LoadKeyPair is [KeyPair] for files.
 func LoadKeyPair(certPath, keyPath string) (tls.Certificate, error) {
-	cert, err := os.ReadFile(certPath)
+	cert, err := textfile.Read(certPath)
 	if err != nil {
 		return tls.Certificate{}, err
 	}
-	key, err := os.ReadFile(keyPath)
+	key, err := textfile.Read(keyPath)
 	if err != nil {
 		return tls.Certificate{}, err
 	}

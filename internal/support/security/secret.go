@@ -24,7 +24,8 @@ const (
 // determines the key of a certificate authority, with which each process issues its own certificate. Nodes with another
 // secret are refused and cannot read the traffic.
 func FromSecret(secret []byte) (*tls.Config, error) {
-	secret = bytes.TrimSpace(secret)
+	// A secret of several lines, as "openssl rand -base64 64" prints it, is the same with the line ends of Windows.
+	secret = bytes.ReplaceAll(bytes.TrimSpace(secret), []byte("\r\n"), []byte("\n"))
 	if len(secret) < minSecret {
 		return nil, fmt.Errorf("the cluster secret has %d bytes; the minimum is %d (create one with: openssl rand -hex 32)", len(secret), minSecret)
 	}

@@ -7,10 +7,11 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"os"
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/ringctl/ringctl/internal/support/textfile"
 )
 
 // checkInterval is the interval between checks for changed files. They happen when a connection is opened.
@@ -100,7 +101,7 @@ func (s *Source) load() error {
 			continue
 		}
 		var err error
-		if files[i], err = os.ReadFile(path); err != nil {
+		if files[i], err = textfile.Read(path); err != nil {
 			return err
 		}
 	}

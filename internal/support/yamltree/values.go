@@ -11,10 +11,8 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// WrongValues returns an error for each value below n that cannot be decoded into its part of the type t. Unlike those
+// wrongValues returns an error for each value below n that cannot be decoded into its part of the type t. Unlike those
 // of the decoder, the errors name the key and what it takes. Unknown keys are not reported.
-func WrongValues(n *yaml.Node, t reflect.Type) []error { return wrongValues(n, t, "") }
-
 func wrongValues(n *yaml.Node, t reflect.Type, path string) (found []error) {
 	err := n.Decode(reflect.New(t).Interface())
 	if err == nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
+	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 // edit is the result of a change: the entry before and after, for the audit log, and warnings about consequences.
@@ -26,7 +27,7 @@ func forget(d *ring.Desc, r ringapi.ForgetRequest, lookup ring.Config, now time.
 	inst, ok := d.Instances[r.Instance]
 	if !ok || inst.State == ring.Left {
 		return edit{}, &ringapi.Error{Code: ringapi.CodeNotFound, Subject: r.Instance, Message: "unknown instance",
-			Hint: nearest(r.Instance, d.EntryNames())}
+			Hint: didYouMean(r.Instance, d.EntryNames())}
 	}
 	e := edit{before: describeInstance(inst)}
 	if r.IfHeartbeat != 0 && r.IfHeartbeat != inst.Timestamp {
@@ -161,7 +162,7 @@ func removeOwner(d *partition.Desc, r ringapi.OwnerRemoveRequest, instances *rin
 	o, ok := d.Owners[r.Owner]
 	if !ok || o.State == partition.OwnerDeleted {
 		return edit{}, &ringapi.Error{Code: ringapi.CodeNotFound, Subject: r.Owner, Message: "unknown owner",
-			Hint: nearest(r.Owner, slices.Collect(maps.Keys(d.Owners)))}
+			Hint: didYouMean(r.Owner, slices.Collect(maps.Keys(d.Owners)))}
 	}
 	e := edit{before: fmt.Sprintf("owner of partition %d since %s", o.OwnedPartition, stamp(o.UpdatedTimestamp))}
 	instance, _, _ := partition.OwnerInstance(r.Owner)
@@ -236,24 +237,11 @@ func stamp(seconds int64) string {
 	return time.Unix(seconds, 0).UTC().Format(time.RFC3339)
 }
 
-// nearest suggests the name with the longest common prefix or a common part.
-func nearest(name string, names []string) string {
-	slices.Sort(names)
-	best, score := "", 0
-	for _, n := range names {
-		s := 0
-		for s < len(n) && s < len(name) && n[s] == name[s] {
-			s++
-		}
-		if strings.Contains(n, name) || strings.Contains(name, n) {
-			s += len(name)
-		}
-		if s > score {
-			best, score = n, s
-		}
-	}
-	if score < 3 {
+// didYouMean suggests the known name that is nearest to a name, if one is near.
+func didYouMean(name string, names []string) string {
+	near := humanize.Nearest(name, names)
+	if len(near) == 0 {
 		return ""
 	}
-	return "did you mean " + best + "?"
+	return "did you mean " + near[0] + "?"
 }

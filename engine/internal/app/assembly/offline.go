@@ -15,6 +15,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/upkeep/backup"
 	"github.com/ringctl/ringctl/engine/internal/upkeep/compactor"
 	"github.com/ringctl/ringctl/engine/internal/upkeep/retention"
+	"github.com/ringctl/ringctl/internal/spans/tenant"
 	"github.com/ringctl/ringctl/internal/support/security"
 )
 
@@ -77,7 +78,7 @@ func NotedRules(cfg *config.Config, log *slog.Logger) func(retention.Settings, s
 	}
 	return func(noted retention.Settings, tenantID string) compactor.Config {
 		rules := compactionRules(cfg)
-		var written writtenLimits
+		var written tenant.Written
 		if err == nil {
 			rules, _ = limits.compaction(tenantID, rules)
 			written = limits.writtenRetentions()

@@ -20,6 +20,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/bucket/bucketio"
 	"github.com/ringctl/ringctl/engine/internal/write/forwarders"
 	"github.com/ringctl/ringctl/internal/spans/tenant"
+	"github.com/ringctl/ringctl/internal/support/textfile"
 )
 
 // overrides returns the limits of each tenant and follows the file with them. While
@@ -34,10 +35,9 @@ type overrides struct {
 
 	distributor *config.DistributorConfig // nil if this process has none; set before run
 
-	mu         sync.Mutex // guards what current is made of
-	operator   *tenant.Overrides
-	settings   map[string]tenant.Settings
-	retentions writtenLimits
+	mu       sync.Mutex // guards what current is made of
+	operator *tenant.Overrides
+	settings map[string]tenant.Settings
 }
 
 func openOverrides(cfg config.OverridesConfig, log *slog.Logger, reg prometheus.Registerer) (*overrides, error) {
@@ -65,7 +65,7 @@ func (o *overrides) load() error {
 		return err
 	}
 	defer f.Close() //nolint:errcheck // only read
-	text, err := io.ReadAll(io.LimitReader(f, tenant.MaxOverridesBytes+1))
+	text, err := io.ReadAll(io.LimitReader(textfile.NewReader(f), tenant.MaxOverridesBytes+1))
 	if err != nil || bytes.Equal(text, o.text) && o.text != nil {
 		return err
 	}
@@ -73,15 +73,8 @@ func (o *overrides) load() error {
 	if err != nil {
 		return err
 	}
-	retentions, err := writtenRetentions(text)
-	if err != nil {
-		return err
-	}
 	first := o.text == nil
 	o.text = text
-	o.mu.Lock()
-	o.retentions = retentions
-	o.mu.Unlock()
 	if first { // the defaults were never in force
 		o.placing.Store(newPlacing(parsed))
 	}
@@ -130,10 +123,10 @@ func (o *overrides) ofOperator() *tenant.Overrides {
 }
 
 // writtenRetentions returns the retentions and size limits that are written in the file.
-func (o *overrides) writtenRetentions() writtenLimits {
+func (o *overrides) writtenRetentions() tenant.Written {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return o.retentions
+	return o.operator.Written()
 }
 
 // warn logs the limits that are set and have no effect. They are accepted so that

@@ -8,50 +8,12 @@ import (
 	"sync"
 	"time"
 
-	"go.yaml.in/yaml/v3"
-
 	"github.com/ringctl/ringctl/engine/internal/app/config"
 	"github.com/ringctl/ringctl/engine/internal/upkeep/compactor"
 	"github.com/ringctl/ringctl/engine/internal/upkeep/retention"
 	"github.com/ringctl/ringctl/internal/spans/tenant"
 	"github.com/ringctl/ringctl/internal/support/clock"
 )
-
-// writtenLimits has the values in an overrides file that delete data, by entry. The merged limits cannot tell a
-// written value from an inherited one. The maps are read-only.
-type writtenLimits struct {
-	periods map[string]time.Duration
-	sizes   map[string]int64
-}
-
-// writtenRetentions reads a valid overrides file.
-func writtenRetentions(text []byte) (writtenLimits, error) {
-	type value struct {
-		Retention *tenant.Duration `yaml:"block_retention"`
-	}
-	var file struct {
-		Overrides map[string]struct {
-			Flat       value `yaml:",inline"` // as in Tempo 2
-			Compaction struct {
-				Value value  `yaml:",inline"`
-				Size  *int64 `yaml:"max_stored_bytes"`
-			} `yaml:"compaction"`
-		} `yaml:"overrides"`
-	}
-	err := yaml.Unmarshal(text, &file)
-	written := writtenLimits{map[string]time.Duration{}, map[string]int64{}}
-	for id, entry := range file.Overrides {
-		for _, v := range []value{entry.Flat, entry.Compaction.Value} {
-			if v.Retention != nil {
-				written.periods[id] = time.Duration(*v.Retention)
-			}
-		}
-		if size := entry.Compaction.Size; size != nil {
-			written.sizes[id] = *size
-		}
-	}
-	return written, err
-}
 
 // highest returns the value of a tenant in the place with the highest precedence that has one.
 func highest[T ~int64](inDefaults T, entries map[string]T, tenantID string) (T, retention.Source) {
@@ -78,10 +40,10 @@ type retentions struct {
 }
 
 // setting returns the configured retention of a tenant. A zero in the overrides stands for that of the backend worker.
-func (r *retentions) setting(written writtenLimits, tenantID string) (s retention.Setting) {
+func (r *retentions) setting(written tenant.Written, tenantID string) (s retention.Setting) {
 	defaults := r.cfg.Overrides.Defaults.Compaction
-	s.Size.Bytes, s.Size.Source = highest(defaults.MaxStoredBytes, written.sizes, tenantID)
-	s.Period, s.Source = highest(time.Duration(defaults.BlockRetention), written.periods, tenantID)
+	s.Size.Bytes, s.Size.Source = highest(defaults.MaxStoredBytes, written.Sizes, tenantID)
+	s.Period, s.Source = highest(time.Duration(defaults.BlockRetention), written.Retentions, tenantID)
 	if s.Period > 0 {
 		return s
 	}
@@ -107,7 +69,7 @@ func (r *retentions) compaction(tenantID string, all compactor.Config) (compacto
 func (r *retentions) update(ctx context.Context) {
 	written := r.limits.writtenRetentions()
 	configured := retention.Settings{Shared: r.setting(written, tenant.Wildcard), Tenants: map[string]retention.Setting{}}
-	for _, id := range slices.AppendSeq(slices.Collect(maps.Keys(written.periods)), maps.Keys(written.sizes)) {
+	for _, id := range slices.AppendSeq(slices.Collect(maps.Keys(written.Retentions)), maps.Keys(written.Sizes)) {
 		if id != tenant.Wildcard {
 			configured.Tenants[id] = r.setting(written, id)
 		}
@@ -119,7 +81,7 @@ func (r *retentions) update(ctx context.Context) {
 }
 
 // warnOfZeros logs each zero in the overrides that deletes, because the same value of the backend worker keeps.
-func (r *retentions) warnOfZeros(written writtenLimits) {
+func (r *retentions) warnOfZeros(written tenant.Written) {
 	zeros := map[string]bool{}
 	warn := func(where, tenantID string) {
 		period := r.record.Period(tenantID, r.setting(written, tenantID))
@@ -129,11 +91,11 @@ func (r *retentions) warnOfZeros(written writtenLimits) {
 				"where", where, "retention", period)
 		}
 	}
-	if _, isReplaced := written.periods[tenant.Wildcard]; config.ZeroRetentionInDefaults(r.cfg) && !isReplaced {
+	if _, isReplaced := written.Retentions[tenant.Wildcard]; config.ZeroRetentionInDefaults(r.cfg) && !isReplaced {
 		warn("overrides.defaults", tenant.Wildcard)
 	}
-	for _, id := range slices.Sorted(maps.Keys(written.periods)) {
-		if written.periods[id] == 0 {
+	for _, id := range slices.Sorted(maps.Keys(written.Retentions)) {
+		if written.Retentions[id] == 0 {
 			warn("tenant "+id, id)
 		}
 	}

@@ -1,20 +1,17 @@
 package config
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"os"
 	"reflect"
-	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
 
 	"github.com/ringctl/ringctl/engine/internal/app/tempoconfig"
-	"github.com/ringctl/ringctl/internal/support/humanize"
+	"github.com/ringctl/ringctl/internal/support/textfile"
 	"github.com/ringctl/ringctl/internal/support/yamltree"
 )
 
@@ -48,7 +45,7 @@ func readConfig(path string) ([]byte, error) {
 		return nil, fmt.Errorf("config: %w", err)
 	}
 	defer f.Close() //nolint:errcheck // only read
-	text, err := io.ReadAll(io.LimitReader(f, maxConfigSize+1))
+	text, err := io.ReadAll(io.LimitReader(textfile.NewReader(f), maxConfigSize+1))
 	if err != nil {
 		return nil, fmt.Errorf("config: read %s: %w", path, err)
 	}
@@ -68,17 +65,10 @@ func Parse(cfg *Config, text []byte) error {
 		return nil
 	}
 	root, flagTarget := doc.Content[0], cfg.Target
-	cfg.warnings = append(cfg.warnings, tempoconfig.Adapt(root, schema())...)
+	warnings, problems := tempoconfig.Adapt(root, schema())
+	cfg.warnings = append(cfg.warnings, warnings...)
 	enableEmptyReceivers(root)
-	var problems []error
-	unknownKeys(root, reflect.TypeFor[Config](), "", &problems)
-	if err := root.Decode(cfg); err != nil {
-		wrong := yamltree.WrongValues(root, reflect.TypeFor[Config]())
-		if len(wrong) == 0 {
-			return err
-		}
-		problems = append(problems, wrong...)
-	}
+	problems = append(problems, yamltree.Decode(root, cfg))
 	if kafka := cfg.Distributor.Receivers.Kafka; kafka != nil {
 		kafka.SetDefaults()
 	}
@@ -113,52 +103,6 @@ func schema() tempoconfig.Schema {
 		s.Rings = append(s.Rings, RingTable[i].Config)
 	}
 	return s
-}
-
-// unknownKeys reports the keys of a mapping that its struct does not have.
-func unknownKeys(n *yaml.Node, t reflect.Type, path string, problems *[]error) {
-	for t.Kind() == reflect.Pointer {
-		t = t.Elem()
-	}
-	switch {
-	case n.Kind == yaml.SequenceNode && t.Kind() == reflect.Slice:
-		for _, c := range n.Content {
-			unknownKeys(c, t.Elem(), path, problems)
-		}
-	case n.Kind == yaml.MappingNode && t.Kind() == reflect.Map:
-		for i := 0; i+1 < len(n.Content); i += 2 {
-			unknownKeys(n.Content[i+1], t.Elem(), path+n.Content[i].Value+".", problems)
-		}
-	case n.Kind == yaml.MappingNode && t.Kind() == reflect.Struct:
-		known := map[string]reflect.Type{}
-		others := yamltree.Fields(t, known)
-		for i := 0; i+1 < len(n.Content); i += 2 {
-			key := n.Content[i]
-			if ft := cmp.Or(known[key.Value], others); ft != nil {
-				unknownKeys(n.Content[i+1], ft, path+key.Value+".", problems)
-				continue
-			}
-			if advice := tempoconfig.Unsupported(path + key.Value); advice != "" {
-				*problems = append(*problems, fmt.Errorf("line %d: %s%s is not supported; %s", key.Line, path, key.Value, advice))
-				continue
-			}
-			*problems = append(*problems, fmt.Errorf("line %d: unknown key %s%s%s", key.Line, path, key.Value, suggest(key.Value, known)))
-		}
-	}
-}
-
-func suggest(key string, known map[string]reflect.Type) string {
-	best, bestDist := "", 1+len(key)/2
-	for name := range known {
-		if d := humanize.EditDistance(key, name, bestDist); d < bestDist || d == bestDist && best != "" && name < best {
-			best, bestDist = name, d
-		}
-	}
-	if best == "" {
-		names := slices.Sorted(maps.Keys(known))
-		return "; known here: " + strings.Join(names, ", ")
-	}
-	return "; did you mean " + best + "?"
 }
 
 // String returns the configuration as YAML, without secrets.

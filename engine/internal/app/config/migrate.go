@@ -30,13 +30,12 @@ func Migrate(path string, w io.Writer) ([]string, error) {
 		return nil, nil
 	}
 	root := doc.Content[0]
-	changes := tempoconfig.Adapt(root, schema())
+	changes, problems := tempoconfig.Adapt(root, schema())
 	yamltree.Prune(root, yamltree.Get(root, "distributor", "receivers")) // a receiver without settings is enabled
 	if target := yamltree.Get(root, "target"); target != nil {
 		target.Value = tempoconfig.CurrentTarget(target.Value)
 	}
-	var problems []error
-	unknownKeys(root, reflect.TypeFor[Config](), "", &problems)
+	problems = append(problems, yamltree.UnknownKeys(root, reflect.TypeFor[Config]())...)
 	if err := errors.Join(problems...); err != nil {
 		return nil, fmt.Errorf("config %s:\n%w", path, err)
 	}

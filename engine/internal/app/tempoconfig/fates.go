@@ -95,14 +95,6 @@ var sections = sync.OnceValue(func() map[string]bool {
 	return all
 })
 
-// Unsupported returns what to do instead of setting a key that tempod refuses, or "" for other keys.
-func Unsupported(key string) string {
-	if f := fates()[key]; f != nil && f.kind == refused {
-		return f.reason
-	}
-	return ""
-}
-
 // unlike is part of each warning about behaviour that is not Tempo's.
 const unlike = ", unlike in Tempo: "
 

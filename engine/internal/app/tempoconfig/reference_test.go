@@ -76,8 +76,10 @@ func fileWith(key, value string) (text string, known bool) {
 func fateOf(key string) (fate, note string) {
 	name := renamed(key)
 	kind, except, reason := tempoconfig.Fate(name)
-	if parent, _, ok := strings.Cut(name, ".auth."); ok && tempoconfig.Unsupported(parent+".auth") != "" {
-		kind, except, reason = tempoconfig.Fate(parent + ".auth")
+	if parent, _, ok := strings.Cut(name, ".auth."); ok {
+		if ofParent, _, _ := tempoconfig.Fate(parent + ".auth"); ofParent == "refused" {
+			kind, except, reason = tempoconfig.Fate(parent + ".auth")
+		}
 	}
 	switch _, known := fileWith(name, ""); {
 	case except != "":

@@ -208,8 +208,9 @@ func removeDisabledKafka(root *yaml.Node) []string {
 	return []string{fmt.Sprintf("line %d: ingest has no effect: it is disabled, or has no topic", block.Line)}
 }
 
-// Adapt renames Tempo's keys and removes those without a meaning here, with a warning for each.
-func Adapt(root *yaml.Node, s Schema) []string {
+// Adapt renames Tempo's keys and removes those without a meaning here, with a warning for each. It also removes the
+// keys that tempod refuses, and returns an error for each of them.
+func Adapt(root *yaml.Node, s Schema) ([]string, []error) {
 	yamltree.Resolve(root)
 	keepKafkaTLS(root)
 	keepNoCompression(root)
@@ -220,9 +221,9 @@ func Adapt(root *yaml.Node, s Schema) []string {
 	warnings = append(warnings, readStorageCache(root)...)
 	warnings = append(warnings, outOfRange(root)...)
 	warnings = append(warnings, retentionStays(root)...)
-	w := walker{warnings}
+	w := walker{warnings: warnings}
 	w.walk(root, s.Type, "")
-	return append(w.warnings, shareKVStore(root, s.Rings)...)
+	return append(w.warnings, shareKVStore(root, s.Rings)...), w.problems
 }
 
 // currentTargets are targets of Tempo that have another name here.

@@ -11,13 +11,15 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/ringctl/ringctl/internal/spans/tenant"
 	"github.com/ringctl/ringctl/internal/support/yamltree"
 )
 
 // walker visits a file together with the types that it is decoded into. It respells values, and removes the keys that
-// only Tempo has. Refused and unknown keys stay, for the caller to report.
-type walker struct{ warnings []string }
+// only Tempo has. Unknown keys stay, for the decoder to report.
+type walker struct {
+	warnings []string
+	problems []error
+}
 
 // walk visits the value at a path. t is nil in a block that only Tempo has.
 func (w *walker) walk(n *yaml.Node, t reflect.Type, path string) {
@@ -70,7 +72,9 @@ func (w *walker) dispose(key string, line int, value *yaml.Node, inTempoBlock bo
 	case f == nil:
 		return false
 	case f.kind == refused:
-		return isZero(value) || f.except != "" && value.Value == f.except
+		if !isZero(value) && (f.except == "" || value.Value != f.except) {
+			w.problems = append(w.problems, fmt.Errorf("line %d: %s is not supported; %s", line, key, f.reason))
+		}
 	case f.kind == ignored:
 		warn(": " + f.reason)
 	case f.kind == differs || !isZero(value):
@@ -84,11 +88,8 @@ func respell(n *yaml.Node, t reflect.Type) {
 	scalar := n.Kind == yaml.ScalarNode && n.Tag != "!!null"
 	switch {
 	case scalar && t == reflect.TypeFor[time.Duration]():
-		var days tenant.Duration
 		if nanoseconds, err := strconv.ParseInt(n.Value, 10, 64); err == nil && (nanoseconds == 0 || nanoseconds >= 1e6) {
 			n.SetString(time.Duration(nanoseconds).String()) // a smaller number has lost its unit
-		} else if strings.ContainsAny(n.Value, "dw") && days.UnmarshalText([]byte(n.Value)) == nil {
-			n.SetString(days.Std().String())
 		}
 	case scalar && n.Tag == "!!str" && t.Kind() == reflect.Slice && t.Elem().Kind() == reflect.String:
 		for item := range strings.SplitSeq(n.Value, ",") {

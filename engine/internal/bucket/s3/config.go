@@ -6,15 +6,15 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"github.com/minio/minio-go/v7/pkg/tags"
-	"github.com/ringctl/ringctl/engine/internal/bucket"
-	"github.com/ringctl/ringctl/internal/support/security"
-	"os"
 	"strings"
 
 	"github.com/minio/minio-go/v7/pkg/encrypt"
+	"github.com/minio/minio-go/v7/pkg/tags"
 
+	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/internal/support/secret"
+	"github.com/ringctl/ringctl/internal/support/security"
+	"github.com/ringctl/ringctl/internal/support/textfile"
 )
 
 // Config configures the bucket and its credentials. Keys are named as in Tempo's
@@ -137,7 +137,7 @@ func (c *Config) tlsConfig() (*tls.Config, error) {
 		return nil, fmt.Errorf("s3: %w", err)
 	}
 	if c.TLSCAPath != "" {
-		pem, err := os.ReadFile(c.TLSCAPath)
+		pem, err := textfile.Read(c.TLSCAPath)
 		if err != nil {
 			return nil, fmt.Errorf("s3.tls_ca_path: %w", err)
 		}

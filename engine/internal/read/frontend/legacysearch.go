@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/internal/spans/traceql"
+	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 // tag is a condition of a search without TraceQL.
@@ -21,11 +22,11 @@ func (p *params) searchQuery() string {
 	p.invalid("tags", err)
 	var shortest, longest time.Duration
 	if text := p.Get("minDuration"); text != "" {
-		shortest, err = time.ParseDuration(text)
+		shortest, err = humanize.ParseDuration(text)
 		p.invalid("minDuration", err)
 	}
 	if text := p.Get("maxDuration"); text != "" {
-		longest, err = time.ParseDuration(text)
+		longest, err = humanize.ParseDuration(text)
 		p.invalid("maxDuration", err)
 		if longest < shortest {
 			p.invalid("maxDuration", errors.New("must be greater than minDuration"))

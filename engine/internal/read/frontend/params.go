@@ -5,8 +5,9 @@ import (
 	"fmt"
 	"net/url"
 	"strconv"
-	"strings"
 	"time"
+
+	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 // timeRange is in Unix nanoseconds; an end of 0 is open.
@@ -132,27 +133,16 @@ func parseTime(text string) (int64, error) {
 	return t.UnixNano(), nil
 }
 
-// parseSince parses a Go duration, before which whole years, weeks and days may stand: 30m, 7d, 1w2d12h.
+// parseSince parses the positive length of a range that ends now.
 func parseSince(text string) (time.Duration, error) {
-	const day, mostDays = 24 * time.Hour, 100_000
-	rest, days := text, 0
-	for _, unit := range [...]struct {
-		name string
-		days int
-	}{{"y", 365}, {"w", 7}, {"d", 1}} {
-		count, after, found := strings.Cut(rest, unit.name)
-		if n, err := strconv.ParseUint(count, 10, 16); found && err == nil {
-			rest, days = after, days+int(n)*unit.days
-		}
+	d, err := humanize.ParseDuration(text)
+	if err != nil || d <= 0 {
+		return 0, fmt.Errorf("%q is not a duration: want one such as 30m, 6h or 7d", text)
 	}
-	d, err := time.ParseDuration(cmp.Or(rest, "0"))
-	if sum := d + time.Duration(min(days, mostDays))*day; err == nil && d >= 0 && sum > 0 {
-		return sum, nil
-	}
-	return 0, fmt.Errorf("%q is not a duration: want one such as 30m, 6h or 7d", text)
+	return d, nil
 }
 
-// step parses the step of a metrics query, which is in seconds or a Go duration. 0 selects it automatically.
+// step parses the step of a metrics query, which is in seconds or a duration. 0 selects it automatically.
 func (p *params) step() time.Duration {
 	text := p.Get("step")
 	if text == "" {
@@ -161,7 +151,7 @@ func (p *params) step() time.Duration {
 	if f, err := strconv.ParseFloat(text, 64); err == nil && f >= 1e-9 && f < 1e9 {
 		return time.Duration(f * float64(time.Second))
 	}
-	d, err := time.ParseDuration(text)
+	d, err := humanize.ParseDuration(text)
 	if err != nil || d <= 0 {
 		p.fail(badRequest("step=%q: want a positive number of seconds or a duration such as 30s", text))
 	}
