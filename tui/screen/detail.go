@@ -202,7 +202,7 @@ func instanceFacts(ring *model.Ring, in *model.Instance, env Env) []fact {
 		{"counts for", counts, ternary(in.CountsForWrite, text, warn)},
 		{"address", in.Addr, text},
 		{"zone", zone(in.Zone), text},
-		{"tokens", grouped(in.Tokens), text},
+		{"tokens", humanize.Integer(in.Tokens), text},
 		{"owns", owns, text},
 		{"registered", since(env.Now, in.Registered) + " ago", text},
 		{"read-only", ternary(in.ReadOnly, "yes, for "+since(env.Now, in.ReadOnlySince), "no"), ternary(in.ReadOnly, warn, text)},

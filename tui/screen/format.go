@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"strconv"
 	"strings"
 	"time"
 
@@ -72,16 +71,7 @@ func since(now, t time.Time) string {
 func percent(p float64) string { return humanize.Percent(p) }
 
 // count formats a number with its noun.
-func count(n int, noun string) string { return grouped(n) + " " + humanize.Noun(n, noun) }
-
-// grouped formats a number with groups of three digits.
-func grouped(n int) string {
-	s := strconv.Itoa(n)
-	for i := len(s) - 3; i > 0 && s[i-1] != '-'; i -= 3 {
-		s = s[:i] + "," + s[i:]
-	}
-	return s
-}
+func count(n int, noun string) string { return humanize.Integer(n) + " " + humanize.Noun(n, noun) }
 
 func size(bytes int) string { return humanize.Bytes(bytes) }
 

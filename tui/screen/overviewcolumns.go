@@ -6,6 +6,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/ops/tracks"
+	"github.com/ringctl/ringctl/internal/support/humanize"
 	"github.com/ringctl/ringctl/tui/viewmodel"
 	"github.com/ringctl/ringctl/tui/widget"
 )
@@ -49,7 +50,7 @@ func (o *Overview) ringFields(bars, problems bool) fields[*ringRow] {
 			if r.ring == nil {
 				return t.Dim, ""
 			}
-			return t.Dim, grouped(r.ring.Tokens)
+			return t.Dim, humanize.Integer(r.ring.Tokens)
 		},
 	}, {
 		column: column{title: "KEY", width: 31, keep: 5, wide: true},
@@ -70,7 +71,7 @@ const healthBar = 9
 
 func (r *ringRow) countsText() string {
 	healthy, all := r.counts()
-	return grouped(healthy) + "/" + grouped(all) + ternary(r.partitions != nil, " owners", "")
+	return humanize.Integer(healthy) + "/" + humanize.Integer(all) + ternary(r.partitions != nil, " owners", "")
 }
 
 func (r *ringRow) healthCell(c widget.Canvas, bar bool) {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/support/humanize"
 	"github.com/ringctl/ringctl/tui/viewmodel"
 	"github.com/ringctl/ringctl/tui/widget"
 )
@@ -65,7 +66,7 @@ func (r *Ring) instanceFields(ring *model.Ring, now time.Time, bars bool) fields
 		compare: func(a, b row) int { return a.Heartbeat.Compare(b.Heartbeat) },
 	}, {
 		column: column{title: "TOKENS", width: 6, right: true, keep: 75},
-		cell:   func(t *widget.Theme, in row) (widget.Style, string) { return t.Dim, grouped(in.Tokens) },
+		cell:   func(t *widget.Theme, in row) (widget.Style, string) { return t.Dim, humanize.Integer(in.Tokens) },
 	}, {
 		column: column{title: "OWNS", keep: 85,
 			width: max(ternary(bars, ownsBarWidth, ownsWidth), ternary(readOnly, len("read-only"), 0))},

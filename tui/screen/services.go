@@ -3,9 +3,9 @@ package screen
 import (
 	"cmp"
 	"slices"
-	"strconv"
 	"time"
 
+	"github.com/ringctl/ringctl/internal/support/humanize"
 	"github.com/ringctl/ringctl/internal/tracing/explore"
 	"github.com/ringctl/ringctl/internal/tracing/tracetree"
 	"github.com/ringctl/ringctl/tui/widget"
@@ -158,8 +158,8 @@ func (s *Services) fields(noun string) fields[*explore.Service] {
 			return ternary(marked, t.Warn, t.Strong), ternary(marked, t.Glyph.Warn+" ", "") + r.Name
 		},
 	}, {
-		column: column{title: "RATE", width: 7, right: true, keep: 80},
-		cell:   func(t *widget.Theme, r row) (widget.Style, string) { return t.Text, rate(r.Rate) },
+		column: column{title: "RATE", width: 8, right: true, keep: 80},
+		cell:   func(t *widget.Theme, r row) (widget.Style, string) { return t.Text, humanize.Rate(r.Rate) },
 	}, {
 		column: column{width: trendWidth, keep: 10},
 		draw:   func(c widget.Canvas, r row) { spark(c, r.SpansOverTime, c.Theme.Text) },
@@ -202,17 +202,4 @@ func (s *Services) trend(points []explore.Point) []int {
 		}
 	}
 	return values
-}
-
-// rate formats a number of spans per second.
-func rate(perSecond float64) string {
-	switch {
-	case perSecond < 0.01:
-		return "<0.01/s"
-	case perSecond < 100:
-		return strconv.FormatFloat(perSecond, 'f', ternary(perSecond < 1, 2, 1), 64) + "/s"
-	case perSecond < 10_000:
-		return strconv.Itoa(int(perSecond)) + "/s"
-	}
-	return strconv.Itoa(int(perSecond/1000)) + "k/s"
 }

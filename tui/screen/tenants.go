@@ -6,6 +6,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/judge/load"
+	"github.com/ringctl/ringctl/internal/support/humanize"
 	"github.com/ringctl/ringctl/tui/viewmodel"
 	"github.com/ringctl/ringctl/tui/widget"
 )
@@ -108,7 +109,7 @@ func (t *Tenants) View(c widget.Canvas, env Env) {
 	}
 	remark := count(len(t.rows), "tenant") + ", read " + since(env.Now, report.At) + " ago"
 	if len(report.Unread) > 0 {
-		remark += ", " + grouped(len(report.Unread)) + " unread"
+		remark += ", " + humanize.Integer(len(report.Unread)) + " unread"
 	}
 	h := ternary(len(t.rows) == 0, c.H, min(len(t.rows)+3, c.H*3/5))
 	in := c.Top(h).Box(ternary(t.instance == "", "Tenants", "Tenants on "+t.instance), remark).Inset(1)

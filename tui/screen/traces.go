@@ -380,11 +380,11 @@ func (t *Traces) rows(c widget.Canvas) {
 		},
 	}, {
 		column: column{title: "SPANS", width: 6, right: true, keep: 50},
-		cell:   func(th *widget.Theme, s row) (widget.Style, string) { return th.Dim, grouped(s.Spans) },
+		cell:   func(th *widget.Theme, s row) (widget.Style, string) { return th.Dim, humanize.Integer(s.Spans) },
 	}, {
 		column: column{title: "ERRORS", width: 6, right: true, keep: 95},
 		cell: func(th *widget.Theme, s row) (widget.Style, string) {
-			return th.Bad, ternary(s.Errors > 0, th.Glyph.Bad+" "+grouped(s.Errors), "")
+			return th.Bad, ternary(s.Errors > 0, th.Glyph.Bad+" "+humanize.Integer(s.Errors), "")
 		},
 	}, {
 		column: column{title: "TRACE", width: ternary(c.W < 124, 8, 32), keep: 20},

@@ -3,6 +3,7 @@ package screen
 import (
 	"time"
 
+	"github.com/ringctl/ringctl/internal/support/humanize"
 	"github.com/ringctl/ringctl/tui/viewmodel"
 	"github.com/ringctl/ringctl/tui/widget"
 )
@@ -22,9 +23,8 @@ func drawTraffic(c widget.Canvas, t *viewmodel.Traffic) {
 		in.Spark(x, y, max(in.W-x-9, 0), values, st)
 		in.Right(in.W-8, y, 8, in.Theme.Text, text(rates[len(rates)-1]))
 	}
-	perSecond := func(r float64) string { return grouped(int(r + 0.5)) }
-	row(0, "spans/s", t.Spans, in.Theme.Good, perSecond)
-	row(1, "refused/s", t.Refused, in.Theme.Bad, perSecond)
+	row(0, "spans/s", t.Spans, in.Theme.Good, humanize.Number)
+	row(1, "refused/s", t.Refused, in.Theme.Bad, humanize.Number)
 	row(2, "latency", t.Latency, in.Theme.Accent, func(r float64) string {
 		return time.Duration(r * float64(time.Second)).Round(100 * time.Microsecond).String()
 	})

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/support/humanize"
 	"github.com/ringctl/ringctl/internal/tracing/tracetree"
 	"github.com/ringctl/ringctl/tui/widget"
 )
@@ -86,7 +87,7 @@ func (w *Waterfall) tree(c widget.Canvas) {
 	t, g := c.Theme, treeGlyphsOf(c.Theme)
 	remark := count(len(w.trace.Spans), "span")
 	if len(w.rows) < len(w.trace.Spans) {
-		remark = grouped(len(w.rows)) + " of " + remark
+		remark = humanize.Integer(len(w.rows)) + " of " + remark
 	}
 	title := ternary(w.onlyPath, "Critical path", "Spans") + ternary(w.window != w.trace.Whole(), ", zoomed", "")
 	in := c.Box(title, remark+", "+g.bar[tracetree.Critical]+" critical path")

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/support/humanize"
 	"github.com/ringctl/ringctl/tui/viewmodel"
 	"github.com/ringctl/ringctl/tui/widget"
 )
@@ -27,7 +28,7 @@ func zoneTable(ring *model.Ring, scene *viewmodel.Scene) fields[*model.Zone] {
 	}
 	return append(all, fields[row]{{
 		column: column{title: "TOKENS", width: 7, right: true, keep: 10},
-		cell:   func(t *widget.Theme, z row) (widget.Style, string) { return t.Dim, grouped(z.Tokens) },
+		cell:   func(t *widget.Theme, z row) (widget.Style, string) { return t.Dim, humanize.Integer(z.Tokens) },
 	}, {
 		column: column{title: "EACH OWNS", width: 14, keep: 20},
 		cell: func(t *widget.Theme, z row) (widget.Style, string) {

@@ -14,6 +14,7 @@ import (
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
 	"github.com/ringctl/ringctl/internal/judge/load"
 	"github.com/ringctl/ringctl/internal/ops/resolve"
+	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 // tenantsOptions are the flags of ringctl tenants.
@@ -73,7 +74,7 @@ func (o *tenantsOptions) run(ctx context.Context, tenant string) error {
 		case t != nil:
 			for _, x := range t.Refusals {
 				o.out.notes(strings.TrimSuffix(fmt.Sprintf("%s %s/s are refused: %s, by %s",
-					load.Number(x.Rate), cmp.Or(x.Unit, t.Unit), x.Reason, x.Setting), ", by "))
+					humanize.Number(x.Rate), cmp.Or(x.Unit, t.Unit), x.Reason, x.Setting), ", by "))
 			}
 		case s.Probes().TenantCap(tenant) != "":
 			return nil, model.Fail(model.CodeNo, "tenants", "raise "+s.Probes().TenantCap(tenant),

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/internal/support/humanize"
 	"github.com/ringctl/ringctl/internal/tracing/traceclient"
 )
 
@@ -30,7 +31,7 @@ func (p *transferProgress) describe(done traceclient.Transfer) string {
 
 func (p *transferProgress) report(done traceclient.Transfer) {
 	p.show(func() string {
-		line := fmt.Sprintf("%s, %.1f MB", p.describe(done), float64(done.Bytes)/1e6)
+		line := p.describe(done) + ", " + humanize.Bytes(done.Bytes)
 		if p.total > 0 && done.Bytes <= p.total {
 			line += fmt.Sprintf(" (%d%%)", done.Bytes*100/p.total)
 		}

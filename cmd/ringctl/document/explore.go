@@ -68,7 +68,7 @@ func TraceServices(list *explore.ServiceList, title string, l TraceLayout, chart
 		t.Columns = append(t.Columns, durations(prefix+"P50"), durations(prefix+"P95"))
 	}
 	cells := func(r *explore.Requests) []any {
-		return []any{r.Count, render.Cell{Text: shortNumber(r.Rate) + "/s", CSV: plainNumber(r.Rate)},
+		return []any{r.Count, render.Cell{Text: humanize.Rate(r.Rate), CSV: plainNumber(r.Rate)},
 			errorCell(int(r.Errors)), shareCell(float64(r.Errors) / float64(max(r.Count, 1))),
 			durationCell(r.P50), durationCell(r.P95)}
 	}
@@ -141,7 +141,7 @@ func MetricValue(m *explore.MetricsResult, value float64) string {
 	if m.Seconds && math.Abs(value) < float64(math.MaxInt64/time.Second) {
 		return tracetree.FormatDuration(time.Duration(value * float64(time.Second)))
 	}
-	return shortNumber(value)
+	return humanize.Number(value)
 }
 
 // RangeNote names the range of a result, and the length of its steps unless that is 0.
@@ -157,11 +157,3 @@ func RangeNote(c explore.Coverage, step time.Duration) string {
 }
 
 func plainNumber(v float64) string { return strconv.FormatFloat(v, 'f', -1, 64) }
-
-// shortNumber rounds to three digits, but keeps all digits before the point.
-func shortNumber(v float64) string {
-	if math.Abs(v) >= 100 && math.Abs(v) < 1e15 {
-		return plainNumber(math.Round(v))
-	}
-	return strconv.FormatFloat(v, 'g', 3, 64)
-}

@@ -10,6 +10,7 @@ import (
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
 	"github.com/ringctl/ringctl/internal/judge/load"
+	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 func warnIf(warn bool, text string) render.Cell {
@@ -108,7 +109,7 @@ func AddPrediction(d *render.Document, sim *model.Simulation, p *load.Prediction
 			for _, rates := range []map[string]float64{p.Before, p.After} {
 				var cell render.Cell
 				if v, ok := rates[l.ID]; ok {
-					cell.Text = load.Number(v)
+					cell.Text = humanize.Number(v)
 				}
 				t.Extend(i, cell)
 			}
@@ -117,7 +118,7 @@ func AddPrediction(d *render.Document, sim *model.Simulation, p *load.Prediction
 	}
 	t.Add("highest load", p.Busiest(p.Before), p.Busiest(p.After))
 	usage := func(u *load.Usage) render.Cell {
-		return warnIf(u.IsNear(), fmt.Sprintf("%s of %s %s", u.Percent(), load.Number(u.Max), u.What))
+		return warnIf(u.IsNear(), fmt.Sprintf("%s of %s %s", u.Percent(), humanize.Number(u.Max), u.What))
 	}
 	for i, c := range p.Limits {
 		if (i < shownLimits && c.After.Share() >= 0.1) || slices.Contains(tenants, c.After.Tenant) {

@@ -6,6 +6,8 @@ import (
 	"math"
 	"strconv"
 	"strings"
+
+	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 // Unknown is the text of a value whose metric is missing.
@@ -21,32 +23,18 @@ func valueOr(v *float64, unknown float64) float64 {
 	return *v
 }
 
-// Number formats a value with about three digits and no space, as in "12.3k".
-func Number(v float64) string {
-	prefix := ""
-	for _, next := range []string{"k", "M", "G", "T", "P"} {
-		if v >= 999.5 {
-			v, prefix = v/1000, next
-		}
-	}
-	if v >= 99.95 || (prefix == "" && (v >= 10 || v == math.Trunc(v))) {
-		return fmt.Sprintf("%.0f%s", v, prefix)
-	}
-	return fmt.Sprintf("%.1f%s", v, prefix)
-}
-
 // Cell formats a value for a table, with a suffix such as "B".
 func Cell(v *float64, suffix string) string {
 	if v == nil {
 		return Unknown
 	}
-	return Number(*v) + suffix
+	return humanize.Number(*v) + suffix
 }
 
 // Title returns the title of a column of rates.
 func Title(unit string) string { return strings.ToUpper(cmp.Or(unit, "load")) + "/S" }
 
-func perSecond(v float64, unit string) string { return Number(v) + " " + unit + "/s" }
+func perSecond(v float64, unit string) string { return humanize.Number(v) + " " + unit + "/s" }
 
 // RatioText formats the ratio to the mean. There is none if nothing is written.
 func (m *Member) RatioText() string {
@@ -85,9 +73,9 @@ func (u *Usage) Key() string {
 // IsNear reports whether the limit is about to refuse writes.
 func (u *Usage) IsNear() bool { return u.Share() >= nearShare && !u.soft && !u.Assumed }
 
-// String describes the usage, as in "8.1k of 10.0k live traces of tenant a on n1 (ingestion.max_traces_per_user)".
+// String describes the usage, as in "8.1k of 10k live traces of tenant a on n1 (ingestion.max_traces_per_user)".
 func (u *Usage) String() string {
-	text, setting := Number(u.Used)+" of "+Number(u.Max)+" "+u.What, u.Setting
+	text, setting := humanize.Number(u.Used)+" of "+humanize.Number(u.Max)+" "+u.What, u.Setting
 	if u.Tenant != "" {
 		text += " of tenant " + u.Tenant
 	}
@@ -119,7 +107,7 @@ func (t *Tenant) Reason() string {
 // RateText formats the rate, with "~" if it is estimated.
 func (p *Part) RateText() string {
 	if p.Estimated && p.Rate != nil {
-		return "~" + Number(*p.Rate)
+		return "~" + humanize.Number(*p.Rate)
 	}
 	return Cell(p.Rate, "")
 }
@@ -141,8 +129,11 @@ func (t *Tenant) RateText() string {
 
 // PercentText formats the part of the instance's load.
 func (p *Part) PercentText() string {
-	if p.Rate != nil && p.Percent == nil {
+	switch {
+	case p.Percent != nil:
+		return humanize.WholePercent(*p.Percent)
+	case p.Rate != nil:
 		return "-"
 	}
-	return Cell(p.Percent, "%")
+	return Unknown
 }

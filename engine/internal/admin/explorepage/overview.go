@@ -98,7 +98,7 @@ func (v *view) fitRange(ctx context.Context) error {
 
 func (v *view) overviewCharts(o *explore.Overview, axis timeAxis) []*chart {
 	rate := axis.chart("Rate", perSecond, plot{Class: "rate", points: o.Rate, bars: true})
-	rate.Figure, rate.Selects, rate.Link = rateText(o.Total.Rate), "moment", v.To("compare")
+	rate.Figure, rate.Selects, rate.Link = humanize.Rate(o.Total.Rate), "moment", v.To("compare")
 	failed := axis.chart("Errors", perSecond, plot{Class: "failed", points: o.ErrorRate, bars: true})
 	failed.Figure = percent(share(o.Total.Errors, o.Total.Spans)) + " failed"
 	failed.Selects, failed.Link = "range", v.To("compare", "failed", "1")

@@ -141,7 +141,7 @@ func (v *view) loadMetrics(ctx context.Context) error {
 	for i, s := range found.Series[:min(len(found.Series), colors)] {
 		plots = append(plots, plot{Name: s.Name, Class: fmt.Sprint("c", i), points: s.Points})
 	}
-	format := number
+	format := humanize.Number
 	if found.Seconds {
 		format = seconds
 	}
