@@ -29,7 +29,6 @@ type About struct {
 	// Nodes controls the processes of a demo; nil for other clusters.
 	Nodes Nodes
 	// Load measures instances and tenants. It can be nil.
-	// Not for use outside this module.
 	Load *load.Meter
 	// Marks shares the progress of INACTIVE partitions with other commands. It can be nil.
 	Marks client.BuiltMarks

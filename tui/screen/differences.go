@@ -54,7 +54,7 @@ func (d *Differences) SetSubject(a ShowDifferences) {
 }
 
 // Start returns what to compare if a request is due, whose result goes to SetResult. Unless p95 is 0, it selects the
-// spans. Not for use outside this module.
+// spans.
 func (d *Differences) Start(search *Traces, now time.Time) (_ explore.CompareRequest, p95 time.Duration, due bool) {
 	r, due := d.start(search, now)
 	if !due {
@@ -79,7 +79,7 @@ func (d *Differences) Start(search *Traces, now time.Time) (_ explore.CompareReq
 	return d.request, p95, true
 }
 
-// SetResult shows a comparison of the spans that a query has selected. Not for use outside this module.
+// SetResult shows a comparison of the spans that a query has selected.
 func (d *Differences) SetResult(c *explore.Comparison, query string, err error) {
 	d.result, d.request.Query, d.err = c, query, err
 	if err == nil {

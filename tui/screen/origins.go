@@ -29,7 +29,7 @@ type Origins struct {
 	near   *explore.Neighbourhood
 }
 
-// Start returns the range if a request is due, whose result goes to SetResult. Not for use outside this module.
+// Start returns the range if a request is due, whose result goes to SetResult.
 func (o *Origins) Start(search *Traces, now time.Time) (_ explore.Range, due bool) {
 	r, due := o.start(search, now)
 	if due {
@@ -38,7 +38,7 @@ func (o *Origins) Start(search *Traces, now time.Time) (_ explore.Range, due boo
 	return r, due
 }
 
-// SetResult shows the first origin. Not for use outside this module.
+// SetResult shows the first origin.
 func (o *Origins) SetResult(found *explore.Origins, err error) {
 	o.result, o.err, o.shown = found, err, 0
 	if f := o.finding(); f != nil {

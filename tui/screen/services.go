@@ -24,7 +24,7 @@ type Services struct {
 // SetService makes the screen list the operations of a service.
 func (s *Services) SetService(name string) { *s = Services{service: name} }
 
-// Start returns what to query if a request is due, whose result goes to SetResult. Not for use outside this module.
+// Start returns what to query if a request is due, whose result goes to SetResult.
 func (s *Services) Start(search *Traces, now time.Time) (service string, _ explore.Range, due bool) {
 	r, due := s.start(search, now)
 	if due {
@@ -36,7 +36,7 @@ func (s *Services) Start(search *Traces, now time.Time) (service string, _ explo
 	return s.service, r, due
 }
 
-// SetResult shows a list, with the origins first. Not for use outside this module.
+// SetResult shows a list, with the origins first.
 func (s *Services) SetResult(list *explore.ServiceList, err error) {
 	s.result, s.err = list, err
 	if err != nil {

@@ -15,7 +15,7 @@ import (
 // ShowOperations lists the operations of a service.
 type ShowOperations struct{ Service string }
 
-// ShowDifferences ranks what sets some spans apart. Not for use outside this module.
+// ShowDifferences ranks what sets some spans apart.
 type ShowDifferences struct {
 	Scope explore.Scope
 	// Row describes the spans of the scope. Query selects the spans instead, unless it is "".

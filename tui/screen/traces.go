@@ -92,14 +92,14 @@ func (t *Traces) limits(separator string) string {
 	return ternary(t.Tenant != "", separator+"tenant "+t.Tenant, "") + ternary(place != "", separator+place, "")
 }
 
-// Place returns the environment and the namespace. Not for use outside this module.
+// Place returns the environment and the namespace.
 func (t *Traces) Place() explore.Place {
 	return explore.Place{Environment: t.Environment, Namespace: t.Namespace}
 }
 
 func (t *Traces) nextRange() { t.within = (t.within + 1) % len(searchRanges) }
 
-// Range returns the chosen range of time. Not for use outside this module.
+// Range returns the chosen range of time.
 func (t *Traces) Range(now time.Time) explore.Range {
 	end := now.Truncate(time.Second).Add(time.Second)
 	return explore.Range{Start: end.Add(-searchRanges[t.within]), End: end}
@@ -124,14 +124,14 @@ func (t *Traces) DropImpliedOrder() bool {
 	return implied
 }
 
-// StartFollowing empties the list for AddArrivals. Not for use outside this module.
+// StartFollowing empties the list for AddArrivals.
 func (t *Traces) StartFollowing(now time.Time) explore.FollowRequest {
 	search := t.Start(false, now)
 	t.following, t.search.Order = true, "newest"
 	return explore.FollowRequest{Query: search.Query, Start: search.Start}
 }
 
-// AddArrivals puts new traces at the top. The cursor stays there, or on its trace. Not for use outside this module.
+// AddArrivals puts new traces at the top. The cursor stays there, or on its trace.
 func (t *Traces) AddArrivals(found *explore.Arrivals, err error) {
 	t.running, t.err = false, err
 	if err != nil {

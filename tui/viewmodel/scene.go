@@ -28,7 +28,6 @@ type Scene struct {
 	// Headline is that of Snap, unless the poll has found a split, which no single view shows.
 	Headline model.Headline
 	// Load is the latest measurement. While it is nil, LoadNote may have the reason.
-	// Not for use outside this module.
 	Load     *load.Report
 	LoadNote string
 	// Details are those of the current screen.
@@ -95,7 +94,6 @@ func (s *Scene) addPictures(prev *Scene) {
 }
 
 // Picture returns the tracks of the ring or partition ring with a key; nil if it places no keys.
-// Not for use outside this module.
 func (s *Scene) Picture(key string) *tracks.Picture {
 	if s == nil {
 		return nil

@@ -21,7 +21,7 @@ func (p *printer) headlineText(h *model.Headline) string {
 	if !p.format.ForPeople() || p.noHeaders {
 		return ""
 	}
-	return document.HeadlineWithin(h, p.colorStdout(), p.width(p.env.StdoutTerminal))
+	return document.HeadlineText(h, p.colorStdout(), p.width(p.env.StdoutTerminal))
 }
 
 // headline prints the headline before all notes, so that it is also the first line of a terminal.

@@ -60,7 +60,6 @@ func Run(ctx context.Context, env Env) int {
 	env.Stdout, env.Stderr = stdout, stderr
 	f := newFactory(env)
 	root := newRootCommand(f)
-	addFormerCommands(root, f)
 	root.SetArgs(env.Args)
 	root.SetIn(env.Stdin)
 	root.SetOut(helpWriter{f.out, env.Stdout})

@@ -156,7 +156,7 @@ func (o *statusOptions) monitor(ctx context.Context) error {
 		return err
 	case o.format == "nagios":
 		checks, worst := monitor.Checks(views, failed)
-		return monitor.WriteNagiosHeadline(o.env.Stdout, checks, worst, new(model.HeadlineOf(views...)))
+		return monitor.WriteNagios(o.env.Stdout, checks, worst, new(model.HeadlineOf(views...)))
 	}
 	return monitor.WriteMetrics(o.env.Stdout, views, failed, diagnose(views, failed))
 }

@@ -12,11 +12,8 @@ import (
 // terminalWidth is the width that a headline is wrapped to.
 const terminalWidth = 80
 
-// HeadlineText returns a headline as one or two lines, the second one indented.
-func HeadlineText(h *model.Headline, color bool) string { return HeadlineWithin(h, color, 0) }
-
-// HeadlineWithin is [HeadlineText] for a terminal that may be narrower than usual. A width of 0 is unknown.
-func HeadlineWithin(h *model.Headline, color bool, width int) string {
+// HeadlineText returns a headline in lines that fit a terminal, all but the first indented. A width of 0 is unknown.
+func HeadlineText(h *model.Headline, color bool, width int) string {
 	width = min(cmp.Or(width, terminalWidth), terminalWidth)
 	indent := strings.Repeat(" ", len(h.Verdict)+2)
 	return render.Paint(color, VerdictTone(h.Verdict), string(h.Verdict)) + "  " +

@@ -13,7 +13,7 @@ func TestReplicasSayWhatIsLeft(t *testing.T) {
 		status client.ReplicaStatus
 		want   []string
 	}{
-		{client.ReplicaStatus{Missing: 7}, []string{"copying", "7"}}, // as an earlier release reports it
+		{client.ReplicaStatus{Missing: 7}, []string{"copying", "7"}},
 		{client.ReplicaStatus{Missing: 7, Left: 900, SecondsLeft: 75}, []string{"copying", "900", "about 1m15s"}},
 		{client.ReplicaStatus{Awaited: 1, SecondsUntilCopy: 42}, []string{"waiting", "copies in 42s"}},
 	} {

@@ -41,11 +41,6 @@ func (l TraceLayout) fit(name string, width int) string {
 	return ansi.Truncate(name, width, "…")
 }
 
-// TraceSearch lists the traces that a search has found.
-func TraceSearch(r *traceclient.Results, l TraceLayout) *render.Document {
-	return MatchedTraces(r, nil, l)
-}
-
 // MatchedTraces is [TraceSearch] with the selected fields of the first matching span of each trace.
 func MatchedTraces(r *traceclient.Results, selected []string, l TraceLayout) *render.Document {
 	t := &render.Table{Columns: []render.Column{{Title: "TRACE"}, {Title: "START"}, durations("DURATION"),

@@ -1,7 +1,6 @@
 package monitor
 
 import (
-	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -137,21 +136,13 @@ func marginText(m *int) string {
 	return fmt.Sprintf("%+d", *m)
 }
 
-// WriteNagios prints one line with performance data and returns the state as an exit code.
-func WriteNagios(w io.Writer, items []Check, worst model.Verdict) error {
-	return writeNagios(w, items, worst, cmp.Or(FirstProblem(items), fmt.Sprintf("%d checks", len(items))))
-}
-
-// WriteNagiosHeadline is [WriteNagios] with the text of a headline. A check that is worse than the headline, because it
-// concerns only some views, follows it.
-func WriteNagiosHeadline(w io.Writer, items []Check, worst model.Verdict, h *model.Headline) error {
+// WriteNagios prints one line with the headline and performance data, and returns the state as an exit code. A check
+// that is worse than the headline, because it concerns only some views, follows the headline.
+func WriteNagios(w io.Writer, items []Check, worst model.Verdict, h *model.Headline) error {
+	text := h.Text
 	if worst.Rank() > h.Verdict.Rank() {
-		return writeNagios(w, items, worst, h.Text+"; "+FirstProblem(items))
+		text += "; " + FirstProblem(items)
 	}
-	return writeNagios(w, items, worst, h.Text)
-}
-
-func writeNagios(w io.Writer, items []Check, worst model.Verdict, text string) error {
 	state := map[model.Verdict]int{model.OK: 0, model.Warning: 1, model.Critical: 2, model.Unknown: 3}[worst]
 	var perf []string
 	for _, it := range items {

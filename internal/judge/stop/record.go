@@ -136,7 +136,7 @@ func (r record) isApproved() bool {
 
 // mayStillStop reports whether Kubernetes may still act on an approval.
 func (r record) mayStillStop(now time.Time) bool {
-	// Earlier releases store the time of an approval only as the time of their last update.
+	// In a handover that an earlier release has stored, the time of the approval is only the time of the last update.
 	return r.Stage == model.HandoverPrepared && now.Sub(cmp.Or(r.approved, r.At)) < Approval
 }
 

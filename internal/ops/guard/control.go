@@ -82,8 +82,7 @@ func Pause(ctx context.Context, ns Namespace, by string) error {
 		return model.Fail(model.CodeNoView, "",
 			"it needs RBAC permission to get and update Lease ringctl-refusal", "%w", err)
 	case !found:
-		return model.Fail(model.CodeNotFound, "", "check the namespace; a guard of an earlier release needs an upgrade",
-			"no guard that can pause has reported from this namespace")
+		return model.Fail(model.CodeNotFound, "", "check the namespace", "no guard has reported from this namespace")
 	}
 	return nil
 }

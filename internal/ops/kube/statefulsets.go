@@ -100,7 +100,7 @@ func (c *Cluster) StatefulSets(ctx context.Context, maxAge time.Duration, names 
 	return out, nil
 }
 
-// denied reports whether a status shows that the caller cannot read something, as with the Role of an earlier release.
+// denied reports whether a status shows that the caller cannot read something.
 func denied(code int) bool { return code == http.StatusForbidden || code == http.StatusNotFound }
 
 // HasRolloutOperator reports whether the namespace has Grafana's rollout-operator, by the image or the name of a

@@ -116,7 +116,7 @@ func explainRefusal(err error) error {
 			"or a token with admin access to all tenants"
 	case !known && failed.Status == http.StatusNotFound:
 		return model.Fail(model.CodeUsage, "", "on Tempo 3, tempo-cli redact deletes traces",
-			"this server cannot delete or pin traces; it is Tempo, an older tempod, or not a query-frontend")
+			"this server cannot delete or pin traces; it is Tempo, or not a query-frontend")
 	case !known:
 		return err
 	}

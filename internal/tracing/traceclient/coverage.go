@@ -45,7 +45,7 @@ func (c *Client) Cover(ctx context.Context, s Search, all bool, now time.Time) (
 	}
 	if isTempod, failed := c.CanOrder(ctx); !isTempod {
 		return nil, cmp.Or[error](failed, model.Fail(model.CodeUsage, "", "name a range with --since or --start",
-			"this server cannot search everything that it stores; it is Tempo, or an older tempod"))
+			"this server cannot search everything that it stores, because it is not tempod"))
 	}
 	return &Coverage{Slices: []Search{s.within(traceapi.Range{})}, Pins: true}, nil
 }

@@ -64,7 +64,7 @@ type (
 
 // ErrNoOrder is returned for an ordered search on a server that would ignore the order.
 var ErrNoOrder = &model.Error{Code: model.CodeUsage, Hint: "search without an order, or upgrade tempod",
-	Err: errors.New("this server cannot order a search or continue it with a cursor; Tempo and older versions of tempod do neither")}
+	Err: errors.New("this server cannot order a search or continue it with a cursor; only tempod does")}
 
 // Search returns a page of the traces that match a query. It accepts a partial result, and marks it.
 func (c *Client) Search(ctx context.Context, s Search) (*Results, error) {

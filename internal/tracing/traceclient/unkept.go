@@ -17,7 +17,7 @@ import (
 func (im *Importer) CheckKept(ctx context.Context, api *Client, now time.Time) (time.Duration, error) {
 	resp, err := api.Do(ctx, Request{Path: traceapi.UnkeptTraces})
 	if failed, ok := errors.AsType[*StatusError](err); ok && failed.Status == http.StatusNotFound {
-		err = errors.New("the server is Tempo, or a tempod of an earlier release")
+		err = errors.New("the server is not tempod")
 	}
 	var u traceapi.Unkept
 	if err == nil {

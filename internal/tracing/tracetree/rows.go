@@ -43,7 +43,6 @@ const (
 
 // Runs returns the runs by the index of their first span. Two runs are apart, or one is below a span of the other.
 // No run hides a failure, a link, or a repetition that is much slower than the others.
-// Not for use outside this module.
 func (t *Trace) Runs() map[int]Run {
 	runs := map[int]Run{}
 	for p := range t.Spans {

@@ -25,7 +25,7 @@ func (t *Trace) Timeline(cells []Cell, i int, folded bool, window Segment) {
 	t.RunTimeline(cells, i, Run{End: end, Offset: s.Offset, Duration: s.Duration}, window)
 }
 
-// RunTimeline is [Trace.Timeline] for the run that starts with a span. Not for use outside this module.
+// RunTimeline is [Trace.Timeline] for the run that starts with a span.
 func (t *Trace) RunTimeline(cells []Cell, i int, s Run, window Segment) {
 	clear(cells)
 	width := float64(len(cells))
