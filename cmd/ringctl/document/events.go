@@ -18,13 +18,10 @@ func Events(found []model.Event) *render.Document {
 		}
 		d.Names = append(d.Names, string(e.Kind))
 		kind := render.Cell{Text: string(e.Kind), Tone: tone}
-		t.Add(model.FormatTime(e.At), kind, ringCell(e.Ring, e.Key), e.ID, e.From, e.To)
+		t.Add(model.FormatTime(e.At), kind, cmp.Or(e.Ring, e.Key), e.ID, e.From, e.To)
 	}
 	return d
 }
-
-// ringCell shows the name of a ring. CSV has its key, on which released scripts rely.
-func ringCell(name, key string) render.Cell { return render.Cell{Text: cmp.Or(name, key), CSV: key} }
 
 // Event shows one event: kind Event.
 func Event(s *model.Snapshot, e model.Event) *render.Document {
@@ -33,8 +30,6 @@ func Event(s *model.Snapshot, e model.Event) *render.Document {
 		tone = render.Warn
 	}
 	t := &render.Table{Columns: []render.Column{{Title: "AT"}, {Title: "EVENT"}}}
-	byKey := e
-	byKey.Ring = ""
-	t.Add(model.FormatTime(e.At), render.Cell{Text: e.String(), CSV: byKey.String(), Tone: tone})
+	t.Add(model.FormatTime(e.At), render.Cell{Text: e.String(), Tone: tone})
 	return &render.Document{Kind: "Event", Data: e, View: ViewOf(s), Table: t, Names: []string{e.ID}}
 }

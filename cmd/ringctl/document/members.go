@@ -11,7 +11,6 @@ import (
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
 	"github.com/ringctl/ringctl/internal/judge/load"
-	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 // Member is an instance and its ring: a document of kind MemberList.
@@ -76,18 +75,11 @@ func podCells(p *model.Pod, now time.Time) []any {
 	return []any{status, p.Restarts, p.LastExitText(now), p.Node}
 }
 
-// ownsCell shows the effective ownership. In CSV the column OWNS is the share of the tokens, as scripts know it.
-func ownsCell(i *model.Instance) render.Cell {
-	if i.Tokens == 0 {
-		return render.Cell{}
-	}
-	return render.Cell{Text: humanize.DecimalPercent(i.EffectiveOwnership), CSV: csvPercent(i.Ownership)}
-}
-
-// effectiveColumn has the effective ownership in CSV.
+// effectiveColumn is the second name of OWNS in CSV, which matches the name of the field in JSON.
 var effectiveColumn = render.Column{Title: "EFFECTIVE-OWNS", OnlyCSV: true}
 
-func effectiveCell(i *model.Instance) render.Cell {
+// ownsCell shows the share of all keys of which an instance holds a copy.
+func ownsCell(i *model.Instance) render.Cell {
 	if i.Tokens == 0 {
 		return render.Cell{}
 	}

@@ -39,7 +39,7 @@ func AddReplication(d *render.Document, s *model.Snapshot) {
 		if m.Replication != nil {
 			cells = []render.Cell{{Text: copiesCell(m.Replication.Copies)}, {Text: fmt.Sprint(m.Replication.Peers)}}
 		}
-		d.Table.Extend(i, append(cells, effectiveCell(&m.Instance))...)
+		d.Table.Extend(i, append(cells, ownsCell(&m.Instance))...)
 	}
 }
 

@@ -87,7 +87,7 @@ func Status(s *model.Snapshot) *render.Document {
 			r.Write, r.Read = nil, nil
 		}
 		t.Add(r.Name, VerdictCell(r.Verdict), fmt.Sprintf("%d/%d", r.Healthy, r.Members), humanize.Counts(r.States), zonesText(r.Zones),
-			quorumCell(r.Write), quorumCell(r.Read), spreadCell(r.EffectiveSpread, r.Spread), r.Key,
+			quorumCell(r.Write), quorumCell(r.Read), spreadText(cmp.Or(r.EffectiveSpread, r.Spread)), r.Key,
 			factorText(r.ReplicationFactor, r.Assumed),
 			humanize.Duration(time.Duration(r.HeartbeatTimeout)), r.Tokens, r.Bytes, r.Hash, r.Problem)
 	}
@@ -154,12 +154,6 @@ func quorumCell(q *model.Quorum) render.Cell {
 	default:
 		return render.Cell{Text: fmt.Sprintf("ok +%d", q.Margin), Tone: render.Good}
 	}
-}
-
-// spreadCell shows the spread of the effective ownership, if the ring has instances with tokens. CSV has the spread of
-// the tokens, as scripts know it.
-func spreadCell(effective, tokens model.Spread) render.Cell {
-	return render.Cell{Text: spreadText(cmp.Or(effective, tokens)), CSV: spreadText(tokens)}
 }
 
 // spreadText returns the load of the busiest owner relative to the mean.

@@ -100,7 +100,5 @@ func ViewOf(s *model.Snapshot) *render.View {
 
 // percentCell shows a percentage. CSV always has a plain number, also where the table has "<0.1%".
 func percentCell(p float64) render.Cell {
-	return render.Cell{Text: humanize.DecimalPercent(p), CSV: csvPercent(p)}
+	return render.Cell{Text: humanize.DecimalPercent(p), CSV: fmt.Sprintf("%.1f%%", p)}
 }
-
-func csvPercent(p float64) string { return fmt.Sprintf("%.1f%%", p) }

@@ -41,7 +41,6 @@ func Tokens(s *model.Snapshot, r *model.Ring, withValues bool) *render.Document 
 		var relative render.Cell
 		if i.Tokens > 0 && mean[i.Zone] > 0 {
 			it.Relative = i.Ownership / mean[i.Zone]
-			relative.CSV = fmt.Sprintf("%.2fx", it.Relative)
 		}
 		if even := r.MeanOwnership(&i); i.Tokens > 0 && even > 0 {
 			relative.Text = fmt.Sprintf("%.2fx", i.EffectiveOwnership/even)
@@ -53,7 +52,7 @@ func Tokens(s *model.Snapshot, r *model.Ring, withValues bool) *render.Document 
 		}
 		items = append(items, it)
 		d.Names = append(d.Names, i.ID)
-		t.Add(i.ID, i.Zone, i.Tokens, ownsCell(&i), relative, values, effectiveCell(&i))
+		t.Add(i.ID, i.Zone, i.Tokens, ownsCell(&i), relative, values, ownsCell(&i))
 	}
 	d.Data = items
 	return d

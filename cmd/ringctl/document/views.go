@@ -1,6 +1,7 @@
 package document
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -114,7 +115,7 @@ func Differences(from, to string, found []model.Difference) *render.Document {
 	for _, f := range found {
 		d.Names = append(d.Names, f.ID)
 		behind := map[string]string{"a": from, "b": to}[f.Behind]
-		t.Add(ringCell(f.Ring, f.Key), f.Kind, f.ID, f.Field, f.A, f.B, behind)
+		t.Add(cmp.Or(f.Ring, f.Key), f.Kind, f.ID, f.Field, f.A, f.B, behind)
 	}
 	return d
 }

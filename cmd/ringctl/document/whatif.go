@@ -60,17 +60,10 @@ func Simulation(s *model.Snapshot, sim *model.Simulation, loads bool) *render.Do
 	d := &render.Document{Kind: "Simulation", Data: sim, View: ViewOf(s)}
 	if loads {
 		t := &render.Table{Columns: []render.Column{{Title: "ID"}, {Title: "ZONE"}, {Title: "BEFORE", Right: true}, {Title: "AFTER", Right: true}, {Title: "CHANGE", Right: true}}}
-		t.Columns = append(t.Columns, render.Column{Title: "EFFECTIVE-BEFORE", OnlyCSV: true},
-			render.Column{Title: "EFFECTIVE-AFTER", OnlyCSV: true})
 		for _, l := range sim.Loads {
 			d.Names = append(d.Names, l.ID)
-			// As in the list of members, the first columns of CSV are the shares of the tokens.
-			t.Add(l.ID, l.Zone,
-				render.Cell{Text: humanize.DecimalPercent(l.EffectiveBefore), CSV: csvPercent(l.Before)},
-				render.Cell{Text: humanize.DecimalPercent(l.EffectiveAfter), CSV: csvPercent(l.After)},
-				render.Cell{Text: fmt.Sprintf("%+.1f", l.EffectiveAfter-l.EffectiveBefore),
-					CSV: fmt.Sprintf("%+.1f", l.After-l.Before)},
-				percentCell(l.EffectiveBefore), percentCell(l.EffectiveAfter))
+			t.Add(l.ID, l.Zone, percentCell(l.EffectiveBefore), percentCell(l.EffectiveAfter),
+				fmt.Sprintf("%+.1f", l.EffectiveAfter-l.EffectiveBefore))
 		}
 		d.Table = t
 		return d

@@ -57,7 +57,7 @@ type Column struct {
 type Cell struct {
 	Text string
 	Tone Tone
-	// CSV replaces Text in CSV if it is set, for a value that scripts know in another form.
+	// CSV replaces Text in CSV if it is set, with the same value in a form that programs can read.
 	CSV string
 	// Duration is the value in a column with Seconds.
 	Duration time.Duration
