@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestTenantOfASingleTenantClusterWarns(t *testing.T) {
+func TestTenantOfASingleTenantClusterIsRefused(t *testing.T) {
 	t.Parallel()
 	program(t, "tempod") // skips the test with -short
 	dir := t.TempDir()
@@ -19,8 +19,8 @@ func TestTenantOfASingleTenantClusterWarns(t *testing.T) {
 	l.add("all", "one", "")
 	l.ringctl(0, "context", "set", "one", "--seeds", l.server("one").addrs["gossip"], "--label", "tempod")
 	l.ringctl(0, "wait", "--for=healthy", "--max=2m", "--interval=200ms")
-	const want = "warning: --tenant has no effect, because multitenancy_enabled is false"
-	if _, got := l.ringctl(0, "traces", "search", "--tenant=a", "--since=2d"); !strings.Contains(got, want) {
+	const want = "--tenant has no effect, because multitenancy_enabled is false"
+	if _, got := l.ringctl(2, "traces", "search", "--tenant=a", "--since=2d"); !strings.Contains(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

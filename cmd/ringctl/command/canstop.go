@@ -60,7 +60,7 @@ lease then gets the new duration, and remains even if the stop is refused.`,
 	c.Flags().StringSliceVar(&o.Zones, "zone", nil, "all instances in these `zones`, of every ring unless one is named")
 	c.Flags().IntVar(&o.Max, "max", 0, "stop at most this many instances together")
 	addStrictFlag(c, &o.Strict)
-	c.Flags().DurationVar(&o.lease.Duration, "hold", 0, "if the stop is allowed, hold a lease for this long")
+	c.Flags().Var(durationValue(&o.lease.Duration, 0), "hold", "if the stop is allowed, hold a lease for this long")
 	c.Flags().StringVar(&o.lease.Reason, "reason", "", "reason for the lease, which other callers see")
 	c.Flags().BoolVar(&o.release, "release", false,
 		"release the holder's leases on the instances, instead of checking a stop")
@@ -72,8 +72,8 @@ lease then gets the new duration, and remains even if the stop is refused.`,
 		requires("reason renew", "hold"),
 		requires("holder", "hold release"),
 		unusedWith("hold max", "release"),
-		warn(unusedWith("strict", "release")),
-		warn(unused("kafka-config")))
+		unusedWith("strict", "release"),
+		unused("kafka-config"))
 }
 
 func addStrictFlag(c *cobra.Command, strict *bool) {

@@ -28,19 +28,21 @@ type changeOptions struct {
 }
 
 func (o *changeOptions) addFlags(c *cobra.Command) {
+	o.addDangerousFlags(c, "confirm a dangerous change by `name`; run without this flag to see the name")
+	o.addYesFlag(c)
+}
+
+// addDangerousFlags adds the flags of a command that always needs --confirm, whose value the usage describes.
+func (o *changeOptions) addDangerousFlags(c *cobra.Command, confirmUsage string) {
 	o.addPlanFlags(c)
 	f := c.Flags()
-	f.StringVar(&o.confirm, "confirm", "", "confirm a dangerous change by `name`; run without this flag to see the name")
-	f.DurationVar(&o.wait, "wait", 30*time.Second, "how long to wait until all nodes agree")
+	f.StringVar(&o.confirm, "confirm", "", confirmUsage)
+	f.Var(durationValue(&o.wait, 30*time.Second), "wait", "how long to wait until all nodes agree")
 	f.BoolVar(&o.noWait, "no-wait", false, "do not wait until all nodes agree")
 }
 
-// addDangerousFlags adds the flags of a command that always needs --confirm, whose value the usage describes. The help
-// leaves out --yes, which stays for the scripts that pass both.
-func (o *changeOptions) addDangerousFlags(c *cobra.Command, confirmUsage string) {
-	o.addFlags(c)
-	c.Flag("confirm").Usage = confirmUsage
-	c.Flag("yes").Hidden = true
+func (o *changeOptions) addYesFlag(c *cobra.Command) {
+	c.Flags().BoolVarP(&o.yes, "yes", "y", false, "confirm without a prompt")
 }
 
 // addIgnoreFlag adds the flag of commands that remove something.
@@ -58,7 +60,6 @@ func (o *changeOptions) nothingToDo(ctx context.Context, cl *client.Client, acti
 func (o *changeOptions) addPlanFlags(c *cobra.Command) {
 	f := c.Flags()
 	f.BoolVar(&o.dryRun, "dry-run", false, "run the checks and change nothing")
-	f.BoolVarP(&o.yes, "yes", "y", false, "confirm without a prompt")
 	f.BoolVar(&o.force, "force", false, "override checks that refuse the change")
 	f.StringVar(&o.reason, "reason", "", "reason for the change, for the audit log")
 	c.PreRun = func(c *cobra.Command, _ []string) { o.command = c.CommandPath() }

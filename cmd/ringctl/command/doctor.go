@@ -46,7 +46,7 @@ the setting to change. On the Kafka write path, the doctor also checks the consu
 --repair lists the known repairs of damaged entries (heartbeats in the future, duplicate tokens, orphaned owners, partitions
 without owners) and what each repair costs. It changes nothing.`,
 		Example: "  ringctl doctor\n  ringctl doctor --fail-on warning -o json\n  ringctl doctor --rule unhealthy-member,future-heartbeat\n  ringctl doctor --repair\n  ringctl doctor --list",
-		RunE:    func(c *cobra.Command, _ []string) error { return o.run(c.Context()) },
+		RunE:    func(c *cobra.Command, _ []string) error { return o.run(c.Context(), c.Flags().Changed("window")) },
 	}
 	c.Flags().StringVar(&o.failOn, "fail-on", "critical", "exit with 1 at this severity or worse: warning, critical, never")
 	c.Flags().StringSliceVar(&o.rules, "rule", nil, "apply only these `rules`")
@@ -61,7 +61,7 @@ without owners) and what each repair costs. It changes nothing.`,
 		unusedWith("fail-on window", "list repair"))
 }
 
-func (o *doctorOptions) run(ctx context.Context) error {
+func (o *doctorOptions) run(ctx context.Context, windowGiven bool) error {
 	limit, err := parseFailOn(o.failOn)
 	if err != nil {
 		return err
@@ -76,6 +76,12 @@ func (o *doctorOptions) run(ctx context.Context) error {
 	if o.list {
 		return o.out.print(rulesDocument())
 	}
+	if o.repair || (len(o.rules) > 0 && !slices.ContainsFunc(o.rules, doctor.NeedsLoad)) {
+		if windowGiven && o.window > 0 {
+			return usageError("--window has no effect, because none of these rules measures the load")
+		}
+		o.window = 0
+	}
 	o.cluster.showsHeadline = true
 	views, failed, err := o.cluster.views(ctx)
 	if err != nil {
@@ -86,9 +92,6 @@ func (o *doctorOptions) run(ctx context.Context) error {
 		if err := o.out.headline(&h); err != nil {
 			return err
 		}
-	}
-	if o.repair || (len(o.rules) > 0 && !slices.ContainsFunc(o.rules, doctor.NeedsLoad)) {
-		o.window = 0
 	}
 	measured, err := o.measureIfPossible(ctx, o.factory, model.Representative(views), (*load.Meter).Diagnose)
 	if err != nil {

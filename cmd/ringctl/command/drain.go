@@ -54,13 +54,13 @@ The exit code is 0 when the drain is finished, and 1 while it is not safe to con
 			return o.run(c.Context())
 		},
 	}
-	c.Flags().DurationVar(&o.Window, "window", client.DefaultDrainWindow,
+	c.Flags().Var(durationValue(&o.Window, client.DefaultDrainWindow), "window",
 		"how long the owners must keep running after the partition is deactivated, at least")
 	c.Flags().StringSliceVar(&o.OwnerURLs, "ask", nil,
 		"base `URLs` of the partition's tempod owners, if ringctl cannot find them")
 	c.Flags().BoolVar(&o.Lock, "lock", false, "lock the partition's state when it is deactivated")
 	c.Flags().BoolVar(&o.Remove, "remove", false, "remove the partition when that is safe")
-	c.Flags().DurationVar(&o.follow, "follow", 0, "keep running for at most this long, and run each step when it is due")
+	c.Flags().Var(durationValue(&o.follow, 0), "follow", "keep running for at most this long, and run each step when it is due")
 	addHolderFlag(c, &o.holder)
 	o.addFlags(c)
 	return c

@@ -1,39 +1,43 @@
 package command
 
 import (
-	"github.com/spf13/cobra"
+	"errors"
+	"time"
+
 	"github.com/spf13/pflag"
 
 	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
-// acceptDays lets every duration flag of c and its subcommands take days and weeks.
-func acceptDays(c *cobra.Command) {
-	c.LocalFlags().VisitAll(func(f *pflag.Flag) {
-		if f.Value.Type() != "duration" {
-			return
-		}
-		f.Value = longDuration{f.Value}
-		if f.DefValue == "0s" {
-			f.DefValue = "0" // the help hides "0s" only for the type of pflag
-		}
-	})
-	for _, sub := range c.Commands() {
-		acceptDays(sub)
-	}
+// durationValue sets d to a default, and returns the value of a flag that changes it. It replaces the durations of
+// pflag, which know no days, weeks or years.
+func durationValue(d *time.Duration, byDefault time.Duration) pflag.Value {
+	*d = byDefault
+	return (*duration)(d)
 }
 
-// longDuration converts days and weeks for the value of a flag that knows only hours.
-type longDuration struct{ pflag.Value }
+type duration time.Duration
+
+// Type implements pflag.Value.
+func (*duration) Type() string { return "duration" }
+
+// String implements pflag.Value.
+func (d *duration) String() string {
+	if *d == 0 {
+		return "0" // the help leaves out this default, but would show "0s"
+	}
+	return time.Duration(*d).String()
+}
 
 // Set implements pflag.Value.
-func (v longDuration) Set(text string) error {
-	d, err := humanize.ParseDuration(text)
-	if err == nil {
-		return v.Value.Set(d.String())
+func (d *duration) Set(text string) error {
+	parsed, err := humanize.ParseDuration(text)
+	if err != nil {
+		return err
 	}
-	if v.Value.Set(text) == nil { // the flag takes more than durations
-		return nil
+	if parsed < 0 {
+		return errors.New("it is negative")
 	}
-	return err
+	*d = duration(parsed)
+	return nil
 }

@@ -46,7 +46,7 @@ func newExplainCommand(f *factory) *cobra.Command {
 			RunE:    func(c *cobra.Command, args []string) error { return f.explain(c.Context(), args, explainPartition) },
 		},
 	)
-	return c
+	return withRules(c, own(unused(clusterFlags)), unused("kafka-config"))
 }
 
 // explain prints the explanation that build makes of a snapshot and the arguments.

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 )
 
 // Groups of flags, separated by spaces.
@@ -28,8 +27,6 @@ const (
 // because variables and contexts serve many commands. TestFlagRulesNameFlags refuses a name that is no flag.
 type flagRule struct {
 	Flags, With, Without string
-	// Warn keeps the command running, for flags that a release has accepted and that scripts may therefore pass.
-	Warn bool
 	// Own leaves out the subcommands.
 	Own bool
 }
@@ -37,11 +34,6 @@ type flagRule struct {
 func unused(flags string) flagRule             { return flagRule{Flags: flags} }
 func unusedWith(flags, others string) flagRule { return flagRule{Flags: flags, With: others} }
 func requires(flags, oneOf string) flagRule    { return flagRule{Flags: flags, Without: oneOf} }
-
-func warn(r flagRule) flagRule {
-	r.Warn = true
-	return r
-}
 
 func own(r flagRule) flagRule {
 	r.Own = true
@@ -71,8 +63,8 @@ func rulesOf(c *cobra.Command) (rules []flagRule) {
 	return rules
 }
 
-// idleFlags describes the flags that the command would ignore, by its rules that warn or by those that refuse.
-func idleFlags(c *cobra.Command, warnings bool) []string {
+// idleFlags describes the flags that the command would ignore.
+func idleFlags(c *cobra.Command) []string {
 	var rules []flagRule
 	for outer := c; outer != nil; outer = outer.Parent() {
 		rules = append(slices.DeleteFunc(rulesOf(outer), func(r flagRule) bool { return r.Own && outer != c }), rules...)
@@ -81,7 +73,7 @@ func idleFlags(c *cobra.Command, warnings bool) []string {
 	for _, r := range rules {
 		for name := range strings.FieldsSeq(r.Flags) {
 			switch with := firstGiven(c, r.With); {
-			case r.Warn != warnings || firstGiven(c, name) == "":
+			case firstGiven(c, name) == "":
 			case r.With == "" && r.Without == "":
 				always = append(always, "--"+name+" has no effect on "+c.CommandPath())
 			case with != "":
@@ -94,34 +86,27 @@ func idleFlags(c *cobra.Command, warnings bool) []string {
 	return append(always, others...)
 }
 
-// flagWarnings describes the flags that the command accepts, but that do not do what their names promise there.
-func flagWarnings(c *cobra.Command) []string {
-	out := idleFlags(c, true)
+// checkFlagUse refuses flags that the command would ignore.
+func checkFlagUse(c *cobra.Command) error {
+	if idle := idleFlags(c); len(idle) > 0 {
+		return usageError("%s", idle[0])
+	}
 	format, _, _ := strings.Cut(c.Flag("output").Value.String(), "=")
 	if firstGiven(c, "no-headers") != "" && !among("table wide csv", format) {
-		out = append(out, "--no-headers has no effect with -o "+format)
+		return usageError("--no-headers has no effect with -o %s", format)
 	}
+	return nil
+}
+
+// timeoutWarning explains --timeout to a user who may take it for the limit of a long command; otherwise it is "".
+func timeoutWarning(c *cobra.Command) string {
 	for limit := range strings.FieldsSeq("max follow for") {
 		f := c.Flags().Lookup(limit)
 		if firstGiven(c, "timeout") != "" && f != nil && f.Value.Type() == "duration" && !f.Changed {
-			out = append(out, "--timeout limits one request to a node; --"+limit+" limits how long "+
-				c.CommandPath()+" runs")
+			return "--timeout limits one request to a node; --" + limit + " limits how long " + c.CommandPath() + " runs"
 		}
 	}
-	return out
-}
-
-// checkFlagUse refuses flags that the command would ignore.
-func checkFlagUse(c *cobra.Command) (err error) {
-	if idle := idleFlags(c, false); len(idle) > 0 {
-		return usageError("%s", idle[0])
-	}
-	c.Flags().Visit(func(f *pflag.Flag) {
-		if f.Value.Type() == "duration" && strings.HasPrefix(f.Value.String(), "-") && f.Name != "wait" { // which means --no-wait
-			err = usageError("invalid --%s %s: it is negative", f.Name, f.Value)
-		}
-	})
-	return err
+	return ""
 }
 
 // firstGiven returns the first of the flags that is on the command line and not switched off; "" if there is none.

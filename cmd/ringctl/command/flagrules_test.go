@@ -2,7 +2,9 @@ package command
 
 import (
 	"context"
+	"errors"
 	"maps"
+	"net"
 	"os"
 	"strings"
 	"testing"
@@ -65,5 +67,57 @@ func TestFlagRulesNameFlags(t *testing.T) {
 	visit(newRootCommand(newFactory(env)))
 	if checked < 100 {
 		t.Errorf("got %d names in rules, want at least 100", checked)
+	}
+}
+
+// TestFlagsWithoutEffectAreRefused needs no cluster, because each command line must fail before it connects.
+func TestFlagsWithoutEffectAreRefused(t *testing.T) {
+	const id = "2f3e0cee77ae5dc9c17ade3689eb2e54"
+	for line, want := range map[string]string{
+		"members --gossip --rf 3":                 "--rf has no effect with --gossip",
+		"members --no-headers -o json":            "--no-headers has no effect with -o json",
+		"views --zone-aware true":                 "--zone-aware has no effect on ringctl views",
+		"status --kafka-config kafka.yaml":        "--kafka-config has no effect on ringctl status",
+		"can-stop a --release --strict":           "--strict has no effect with --release",
+		"rollout --stable-for 1m":                 "--stable-for requires --run",
+		"simulate --lose a --loads":               "--loads requires --remove",
+		"wait --for converged --ring ingester":    "--ring has no effect with --for=converged",
+		"explain zone-down --rf 3":                "--rf has no effect on ringctl explain",
+		"doctor --rule zone-down --window 5s":     "--window has no effect",
+		"forget a --dry-run --guard 1m":           "--guard has no effect with --dry-run",
+		"partition drain 1 --dry-run --follow 1h": "--follow has no effect with --dry-run",
+		"plan apply night.plan --yes":             "only --confirm confirms ringctl plan apply",
+		"history show a --since 1h --until 2h":    "--since is after --until",
+		"traces search " + id + " --limit 3":      "--limit has no effect with a trace ID",
+		"-o yaml":                                 "--output has no effect on ringctl",
+	} {
+		env, _, stderr := testEnv(strings.Fields(line)...)
+		env.Dial = func(context.Context, string) (net.Conn, error) { return nil, errors.New("no network") }
+		if code := Run(t.Context(), env); code != 2 || !strings.Contains(stderr.String(), want) {
+			t.Errorf("%s: got exit code %d and %q, want 2 and %q", line, code, stderr, want)
+		}
+	}
+}
+
+// TestDurationFlags finds a flag that was added with the durations of pflag.
+func TestDurationFlags(t *testing.T) {
+	env, _, _ := testEnv()
+	checked := 0
+	each(newRootCommand(newFactory(env)), func(c *cobra.Command) {
+		c.LocalFlags().VisitAll(func(f *pflag.Flag) {
+			if f.Value.Type() != "duration" {
+				return
+			}
+			checked++
+			if err := f.Value.Set("1y1w1d1h"); err != nil || f.Value.String() != "8953h0m0s" {
+				t.Errorf("%s --%s: got %s, %v; want 8953h0m0s", c.CommandPath(), f.Name, f.Value, err)
+			}
+			if f.Value.Set("-1s") == nil {
+				t.Errorf("%s --%s accepts a negative duration", c.CommandPath(), f.Name)
+			}
+		})
+	})
+	if checked < 40 {
+		t.Errorf("got %d flags with a duration, want at least 40", checked)
 	}
 }

@@ -26,7 +26,7 @@ func (o *followOptions) addFlags(c *cobra.Command) {
 	f.BoolVar(&o.join, "join", false, "join the cluster as a guest, to see changes as they spread")
 	f.BoolVar(&o.observe, "observe", false, "poll one node, without joining the cluster")
 	f.StringVar(&o.advertise, "advertise", "", "`ip:port` at which nodes reach this machine, with --join")
-	f.DurationVar(&o.interval, "interval", 0, "poll interval when observing (default 5s)")
+	f.Var(durationValue(&o.interval, 0), "interval", "poll interval when observing (default 5s)")
 	c.MarkFlagsMutuallyExclusive("join", "observe")
 }
 
@@ -134,9 +134,9 @@ it prints one JSON document per line.`,
 		Example: "  ringctl watch\n  ringctl watch --observe --for 10m -o json",
 		RunE:    func(c *cobra.Command, _ []string) error { return o.run(c.Context()) },
 	}
-	c.Flags().DurationVar(&o.limit, "for", 0, "stop after this time (default: run until interrupted)")
+	c.Flags().Var(durationValue(&o.limit, 0), "for", "stop after this time (default: run until interrupted)")
 	o.addFlags(c)
-	return withRules(c, unused("from"))
+	return withRules(c, unused("from kafka-config"))
 }
 
 func (o *watchOptions) run(ctx context.Context) error {

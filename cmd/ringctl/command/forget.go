@@ -67,8 +67,8 @@ as distributors, if you select them with --older-than.`,
 	o.addIgnoreFlag(c)
 	c.Flags().BoolVar(&o.everywhere, "everywhere", false, "remove the processes from all rings and as partition owners")
 	c.Flags().IntVar(&o.maxChanges, "max-changes", 10, "refuse to remove more instances than this")
-	c.Flags().DurationVar(&o.guard, "guard", 0, "keep watching for this long, and remove entries that return")
-	return withRules(c, unused("from"))
+	c.Flags().Var(durationValue(&o.guard, 0), "guard", "keep watching for this long, and remove entries that return")
+	return withRules(c, unused("from kafka-config"))
 }
 
 func (o *forgetOptions) run(ctx context.Context, args []string) error {

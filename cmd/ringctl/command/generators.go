@@ -28,7 +28,7 @@ ringctl finds generators and distributors in their rings and reads the metrics o
 		Example: "  ringctl generators\n  ringctl generators --http http://metrics-generator-0:3200,http://distributor-0:3200\n  ringctl members metrics-generator",
 		RunE:    func(c *cobra.Command, _ []string) error { return o.run(c.Context()) },
 	}
-	return withRules(c, warn(unused(quorumFlags+" kafka-config")))
+	return withRules(c, unused(quorumFlags+" kafka-config"))
 }
 
 func (o *generatorsOptions) run(ctx context.Context) error {

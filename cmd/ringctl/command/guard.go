@@ -63,7 +63,7 @@ your machine, with --kube.`,
 	flags.StringVar(&o.cert, "webhook-cert", "", "`file` with the certificate of the webhook")
 	flags.StringVar(&o.key, "webhook-key", "", "`file` with the key of the webhook")
 	flags.StringVar(&o.Name, "name", "ringctl-guard", "`name` in leases and events, the same for all replicas")
-	flags.DurationVar(&o.ForgetAfter, "forget-after", 0,
+	flags.Var(durationValue(&o.ForgetAfter, 0), "forget-after",
 		"forget an instance that is dead for this long and whose pod is gone for good (default: never)")
 	flags.IntVar(&o.ForgetMax, "forget-max", 3, "forget nothing while more instances than this are dead")
 	addStrictFlag(c, &o.Strict)

@@ -45,9 +45,9 @@ written once. docs/formats/history.md describes the format.`,
 		Example: "  ringctl history record rings.history\n  ringctl history record rings.history --observe --interval 30s --for 24h",
 		RunE:    func(c *cobra.Command, args []string) error { return o.run(c.Context(), args[0]) },
 	}
-	c.Flags().DurationVar(&o.limit, "for", 0, "stop after this time (default: run until interrupted)")
+	c.Flags().Var(durationValue(&o.limit, 0), "for", "stop after this time (default: run until interrupted)")
 	o.addFlags(c)
-	return withRules(c, unused(formatFlags), unused("from"))
+	return withRules(c, unused(formatFlags), unused("from kafka-config"))
 }
 
 func (o *recordOptions) run(ctx context.Context, path string) (err error) {
@@ -100,7 +100,8 @@ func (f *factory) openHistory(ctx context.Context, path string) (iter.Seq2[*mode
 // replayOptions are the flags of ringctl history replay.
 type replayOptions struct {
 	*factory
-	at string
+	at        string
+	hasFormat bool // the dashboard would ignore it
 }
 
 func newReplayCommand(f *factory) *cobra.Command {
@@ -108,10 +109,13 @@ func newReplayCommand(f *factory) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "replay FILE",
 		Short: "Open recorded history in the dashboard, or print one moment",
-		Long: `Open the dashboard on recorded history; [ and ] step through time. With --at, or without a terminal, print the status of the rings
-at that time, or at the end.`,
+		Long: `Open the dashboard on recorded history; [ and ] step through time. With --at or -o, or without a terminal, print
+the status of the rings at that time, or at the end.`,
 		Example: "  ringctl history replay rings.history\n  ringctl history replay rings.history --at 2026-05-01T12:00:00Z -o wide",
-		RunE:    func(c *cobra.Command, args []string) error { return o.run(c.Context(), args[0]) },
+		RunE: func(c *cobra.Command, args []string) error {
+			o.hasFormat = firstGiven(c, formatFlags) != ""
+			return o.run(c.Context(), args[0])
+		},
 	}
 	c.Flags().StringVar(&o.at, "at", "", "the `time` to show: RFC 3339, or an age like 2h")
 	return withRules(c, unused(reachFlags))
@@ -127,7 +131,7 @@ func (o *replayOptions) run(ctx context.Context, path string) error {
 		return err
 	}
 	defer file.Close() //nolint:errcheck // only read
-	if o.at == "" && o.env.Top != nil && o.env.StdoutTerminal && o.env.StdinTerminal {
+	if o.at == "" && !o.hasFormat && o.env.Top != nil && o.env.StdoutTerminal && o.env.StdinTerminal {
 		t := o.dashboard()
 		t.Recording, t.Name = snapshots, filepath.Base(path)
 		return o.env.Top(ctx, t)
@@ -182,7 +186,7 @@ func (o *eventsOptions) run(ctx context.Context, path string) error {
 		return err
 	}
 	if !until.IsZero() && since.After(until) {
-		o.out.message("warning: --since is after --until, so no event can match")
+		return usageError("--since is after --until, so no event can match")
 	}
 	snapshots, file, err := o.openHistory(ctx, path)
 	if err != nil {

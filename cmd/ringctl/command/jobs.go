@@ -23,8 +23,9 @@ type jobOptions struct {
 
 func (o *jobOptions) addFlags(c *cobra.Command) {
 	o.addPlanFlags(c)
+	o.addYesFlag(c)
 	addHolderFlag(c, &o.holder)
-	c.Flags().DurationVar(&o.max, "max", 0, "stop following the job after this time; repeat the command to resume (default: no limit)")
+	c.Flags().Var(durationValue(&o.max, 0), "max", "stop following the job after this time; repeat the command to resume (default: no limit)")
 }
 
 func (o *jobOptions) lease() client.LeaseRequest {
@@ -119,7 +120,7 @@ The exit code is 1 if the ingesters have too few tokens to reach the goal.`,
 		"the allowed difference between the largest and the smallest share, in `percent` of the mean")
 	c.Flags().Float64Var(&req.Step, "step", client.DefaultStep, "the `percent` of a zone's keys that one move may give to other instances")
 	o.addFlags(c)
-	return withRules(c, unused("from"), unusedWith("max", "dry-run"))
+	return withRules(c, unused("from kafka-config"), unusedWith("max", "dry-run"))
 }
 
 // run plans, confirms and follows a job, and prints its outcome. The status is nil with --dry-run and after an error.

@@ -24,7 +24,7 @@ func (o *loadOptions) addWindowFlag(c *cobra.Command, optional bool) {
 	if optional {
 		usage += "; 0 leaves it out"
 	}
-	c.Flags().DurationVar(&o.window, "window", load.DefaultWindow, usage)
+	c.Flags().Var(durationValue(&o.window, load.DefaultWindow), "window", usage)
 	c.RunE = func(c *cobra.Command, args []string) error {
 		if o.window < time.Second && (o.window != 0 || !optional) {
 			return usageError("invalid --window %s: rates need at least 1s", o.window)

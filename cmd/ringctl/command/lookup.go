@@ -58,7 +58,7 @@ listed.`,
 	c.Flags().StringVar(&o.tokenFile, "token-file", "", "with --find: `file` with the tenant's token, if the cluster has tokens")
 	_ = c.RegisterFlagCompletionFunc("ring", f.completeAnyRing)
 	return withRules(c, requires("token-file", "find"), unusedWith("ring shard-size", "find"),
-		warn(unusedWith(quorumFlags, "find")), warn(unused("kafka-config")))
+		unusedWith(quorumFlags, "find"), unused("kafka-config"))
 }
 
 func (o *lookupOptions) run(ctx context.Context, args []string) error {

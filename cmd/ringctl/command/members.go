@@ -28,7 +28,7 @@ func (s *selector) addFlags(c *cobra.Command) {
 	c.Flags().StringSliceVar(&s.states, "state", nil, "only instances in these `states`: ACTIVE, LEAVING, PENDING, JOINING, healthy, unhealthy, unknown, future")
 	c.Flags().StringSliceVar(&s.zones, "zone", nil, "only instances in these `zones`")
 	c.Flags().StringSliceVar(&s.match, "match", nil, "only instances whose id matches a shell `pattern`, like 'ingester-1*'")
-	c.Flags().DurationVar(&s.olderThan, "older-than", 0, "only instances whose last heartbeat is at least this old")
+	c.Flags().Var(durationValue(&s.olderThan, 0), "older-than", "only instances whose last heartbeat is at least this old")
 }
 
 func (s *selector) empty() bool {
@@ -145,8 +145,8 @@ its nearest limit. To see which tenants cause the load, run ringctl tenants --in
 		unusedWith(filterFlags+" tenant load", "gossip tokens ring-map"),
 		requires("window", "load"),
 		requires("shard-size", "tenant"),
-		warn(unusedWith(quorumFlags+" heartbeat-timeout", "gossip")),
-		warn(unused("kafka-config")))
+		unusedWith(quorumFlags+" heartbeat-timeout", "gossip"),
+		unused("kafka-config"))
 }
 
 func (o *membersOptions) run(ctx context.Context, args []string) error {

@@ -58,7 +58,7 @@ listed only while they have records that are not in a block yet.`,
 	c.MarkFlagsMutuallyExclusive("owners", "lag")
 	c.MarkFlagsMutuallyExclusive("watch", "lag")
 	return withRules(c, requires("join observe interval", "watch"), requires("advertise", "join"),
-		requires("window", "load"), unusedWith("load", "owners lag"), warn(unusedWith("kafka-config", "owners")))
+		requires("window", "load"), unusedWith("load", "owners lag"), unusedWith("kafka-config", "owners"))
 }
 
 // ringOrHint points to the command "partition" if the arguments start with one of its subcommands.

@@ -83,6 +83,11 @@ func loadPlan(path string) (*planFile, error) {
 	if f.Kind != planKind || f.APIVersion != render.APIVersion {
 		return nil, fmt.Errorf("read plan: %s has kind %q of %q, want %q of %q", path, f.Kind, f.APIVersion, planKind, render.APIVersion)
 	}
+	for i, s := range f.Changes {
+		if s.Lock && s.Action != client.Activate && s.Action != client.Deactivate {
+			return nil, fmt.Errorf("read plan: %s: change %d: lock applies only to activate and deactivate", path, i+1)
+		}
+	}
 	return &f, nil
 }
 

@@ -70,9 +70,6 @@ func (o *planApplyOptions) run(ctx context.Context, path string) error {
 	}
 	count := strconv.Itoa(len(f.Changes))
 	if !o.dryRun && o.confirm != count {
-		if o.yes {
-			o.out.message("--yes does not confirm a plan")
-		}
 		return &model.Error{Code: model.CodeConfirm, Op: path, Err: fmt.Errorf("%s not confirmed, nothing was changed", model.Plural(len(f.Changes), "change")),
 			Hint: "add --confirm=" + count + " (or --dry-run to run only the checks)"}
 	}

@@ -33,7 +33,7 @@ ringctl finds the replicas in their rings and reads the metrics of each replica 
 		Example: "  ringctl replicas\n  ringctl replicas --http http://ingester-0:3200,http://ingester-1:3200",
 		RunE:    func(c *cobra.Command, _ []string) error { return o.run(c.Context()) },
 	}
-	return withRules(c, warn(unused(quorumFlags+" kafka-config")))
+	return withRules(c, unused(quorumFlags+" kafka-config"))
 }
 
 func (o *replicasOptions) run(ctx context.Context) error {

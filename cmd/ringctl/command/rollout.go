@@ -72,8 +72,8 @@ now.`,
 	flags := c.Flags()
 	flags.StringVar(&o.by, "by", "auto", "batch size: zone, member, or auto (a zone if the ring tolerates that)")
 	flags.StringVar(&o.command, "run", "", "the shell `command` that restarts a batch")
-	flags.DurationVar(&o.stableFor, "stable-for", 30*time.Second, "how long the ring must be stable before and after each step")
-	flags.DurationVar(&o.max, "max", 15*time.Minute, "how long a batch can take to become healthy")
+	flags.Var(durationValue(&o.stableFor, 30*time.Second), "stable-for", "how long the ring must be stable before and after each step")
+	flags.Var(durationValue(&o.max, 15*time.Minute), "max", "how long a batch can take to become healthy")
 	flags.StringVar(&o.lease.Reason, "reason", "", "reason for the leases, which other callers see")
 	flags.BoolVar(&o.fromStart, "from-start", false, "also restart the batches that an interrupted run has finished")
 	flags.StringSliceVar(&o.accepted, "accept-unconfirmed", nil,
@@ -82,7 +82,7 @@ now.`,
 	addStrictFlag(c, &o.strict)
 	addHolderFlag(c, &o.lease.Holder)
 	return withRules(c, requires("from-start accept-unconfirmed", "run"),
-		warn(requires("stable-for max reason holder", "run")), warn(unused("kafka-config")))
+		requires("stable-for max reason holder", "run"), unused("kafka-config"))
 }
 
 func (o *rolloutOptions) run(ctx context.Context, name string) error {

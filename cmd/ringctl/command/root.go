@@ -82,8 +82,9 @@ func newRootCommand(f *factory) *cobra.Command {
 		unusedWith("join advertise", "http kube namespace observe"),
 		unusedWith("from join advertise label assume-ready", "etcd consul"),
 		unusedWith("wait", "no-wait"),
+		unusedWith("wait no-wait guard follow", "dry-run"),
+		own(unused(formatFlags+" from")),
 		unusedWith("tls-ca tls-cert tls-key", "tls-cluster-secret tls-kube-secret"))
-	acceptDays(root)
 	addTopics(root)
 	return root
 }
@@ -107,7 +108,7 @@ func (f *factory) parseFlags(c *cobra.Command) error {
 	if err := checkFlagUse(c); err != nil {
 		return err
 	}
-	all, idle := c.Root().PersistentFlags(), flagWarnings(c) // before variables count as flags
+	all, warning := c.Root().PersistentFlags(), timeoutWarning(c) // before variables count as flags
 	f.cluster.given = f.cluster.selectingFlags()
 	if err := flagsFromEnvironment(all, f.env.Getenv); err != nil {
 		return err
@@ -115,8 +116,8 @@ func (f *factory) parseFlags(c *cobra.Command) error {
 	if err := f.out.parseFlags(); err != nil {
 		return err
 	}
-	for _, text := range idle {
-		f.out.once("warning: %s", text)
+	if warning != "" {
+		f.out.once("warning: %s", warning)
 	}
 	return f.cluster.parseFlags(all)
 }

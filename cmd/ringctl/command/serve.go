@@ -37,8 +37,8 @@ ringctl_up is 0. contrib/prometheus contains alerting rules, contrib/grafana a d
 		RunE:    func(c *cobra.Command, _ []string) error { return o.run(c.Context()) },
 	}
 	c.Flags().StringVar(&o.listen, "listen", "127.0.0.1:9946", "`address` to listen on")
-	c.Flags().DurationVar(&o.interval, "interval", 30*time.Second, "poll interval")
-	return withRules(c, unused(formatFlags), unused("from"))
+	c.Flags().Var(durationValue(&o.interval, 30*time.Second), "interval", "poll interval")
+	return withRules(c, unused(formatFlags), unused("from kafka-config"))
 }
 
 func (o *serveOptions) run(ctx context.Context) error {

@@ -63,8 +63,8 @@ ringctl warns if a smaller shard would hide recent data from queries.`,
 		"show the share of each instance before and after, of all keys or of one --tenant")
 	o.addWindowFlag(c, true)
 	c.Example += "\n  ringctl simulate ingester --tenant team-a --shard-size 6"
-	return withRules(c, warn(unused("kafka-config")),
-		warn(requires("loads", "remove add replication-factor tokens shard-size")))
+	return withRules(c, unused("kafka-config"),
+		requires("loads", "remove add replication-factor tokens shard-size"))
 }
 
 func (o *simulateOptions) resolveNames(names namer) (err error) {

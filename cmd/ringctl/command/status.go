@@ -52,6 +52,7 @@ systems:
 	c.MarkFlagsMutuallyExclusive("keys", "all-views", "format")
 	c.MarkFlagsMutuallyExclusive("watch", "all-views", "format")
 	return withRules(c,
+		unused("kafka-config"),
 		requires("join observe interval", "watch"),
 		requires("advertise", "join"),
 		unusedWith("fail-on", "keys format watch"),

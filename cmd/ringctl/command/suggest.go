@@ -183,6 +183,8 @@ func flagAdvice(c *cobra.Command, name string) string {
 	switch {
 	case among("y yes force dry-run confirm", name) && !destructive(c):
 		return c.CommandPath() + " needs no confirmation"
+	case among("y yes", name) && c.Flags().Lookup("confirm") != nil:
+		return "only --confirm confirms " + c.CommandPath()
 	case among("json yaml wide csv", name):
 		return "did you mean -o " + name + "?"
 	case among("A all-namespaces", name):

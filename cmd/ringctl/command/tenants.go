@@ -50,7 +50,7 @@ tenant's part of the instance's load, and "~" marks an estimate for products who
 	_ = c.RegisterFlagCompletionFunc("instance", f.completeMembers)
 	_ = c.RegisterFlagCompletionFunc("sort", fixed(load.Orders...))
 	o.addWindowFlag(c, false)
-	return withRules(c, unusedWith("sort", "instance"), warn(unused("kafka-config")))
+	return withRules(c, unusedWith("sort", "instance"), unused("kafka-config"))
 }
 
 func (o *tenantsOptions) run(ctx context.Context, tenant string) error {

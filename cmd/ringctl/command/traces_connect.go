@@ -116,8 +116,10 @@ func (o *traceOptions) dial(ctx context.Context, t settings.Traces, named, flag,
 	cfg.Dial = cl.Config().Dial
 	s, err := o.cluster.snapshotOf(ctx, cl)
 	if err == nil {
+		if err := o.checkTenantFlag(s); err != nil {
+			return nil, err
+		}
 		cfg.URLs = locate(cl, cfg, s)
-		o.warnOfSingleTenant(s)
 	}
 	if len(cfg.URLs) == 0 && flag == "--api" { // perhaps a gateway, which has no ring pages
 		cfg.URLs = cl.Config().HTTP
@@ -132,14 +134,15 @@ func (o *traceOptions) dial(ctx context.Context, t settings.Traces, named, flag,
 	return nil, &model.Error{Code: model.CodeOf(err), Err: err, Hint: hint}
 }
 
-// warnOfSingleTenant warns if --tenant is given for a cluster whose processes report that they ignore it.
-func (o *traceOptions) warnOfSingleTenant(s *model.Snapshot) {
+// checkTenantFlag refuses --tenant for a cluster whose processes report that they ignore it.
+func (o *traceOptions) checkTenantFlag(s *model.Snapshot) error {
 	const key = "multitenancy_enabled"
 	has := func(value bool) bool {
 		reports := func(p *model.Process) bool { return p.Report != nil && p.Config.Value(key) == value }
 		return slices.ContainsFunc(s.Probes().Processes, reports)
 	}
 	if tenant := o.given.Tenant; tenant != "" && tenant != model.DefaultTenant && has(false) && !has(true) {
-		o.out.once("warning: --tenant has no effect, because %s is false: all traces belong to one tenant", key)
+		return usageError("--tenant has no effect, because %s is false: all traces belong to one tenant", key)
 	}
+	return nil
 }

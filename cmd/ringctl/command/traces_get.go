@@ -36,7 +36,7 @@ terminal; ringctl traces export writes a trace unchanged. The exit code is 4 if 
 		RunE:    func(c *cobra.Command, args []string) error { return o.run(c.Context(), args[0]) },
 	}
 	o.addFlags(c.Flags())
-	c.Flags().DurationVar(&o.linksWithin, "links-within", explore.LinksWithin,
+	c.Flags().Var(durationValue(&o.linksWithin, explore.LinksWithin), "links-within",
 		"search this long before and after the trace for links to it; 0 turns the search off")
 	return c
 }

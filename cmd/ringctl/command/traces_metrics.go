@@ -45,7 +45,7 @@ durations count in seconds. Quantiles are estimates.`,
 		},
 	}
 	o.addFlags(c, "count only the spans of the service with this `name`")
-	c.Flags().DurationVar(&o.step, "step", 0, "time between two values (default: about a 60th of the range)")
+	c.Flags().Var(durationValue(&o.step, 0), "step", "time between two values (default: about a 60th of the range)")
 	c.Flags().BoolVar(&o.instant, "instant", false, "compute one value per series for the whole range")
 	c.Flags().Var(&o.above, "fail-above", "exit with 1 if a value is above this threshold")
 	c.Flags().Var(&o.below, "fail-below", "exit with 1 if a value is below this threshold")

@@ -45,13 +45,9 @@ func (v sinceValue) String() string { return v.since.String() }
 
 // Set implements pflag.Value.
 func (v sinceValue) Set(text string) error {
-	d, err := humanize.ParseDuration(text)
-	if err == nil {
-		v.since = d
-		return nil
-	}
-	if _, notTime := humanize.ParseTime(text, time.Now().UTC()); notTime != nil {
-		return err
+	_, notDuration := humanize.ParseDuration(text)
+	if _, notTime := humanize.ParseTime(text, time.Now().UTC()); notDuration == nil || notTime != nil {
+		return durationValue(&v.since, v.since).Set(text)
 	}
 	v.start = text
 	return nil
@@ -121,11 +117,11 @@ json it prints one document per line.`,
   ringctl traces search --api http://localhost:3200 --tenant team-a -o json`,
 		RunE: func(c *cobra.Command, args []string) error {
 			if id, err := trace.ParseID(first(args)); err == nil {
-				o.out.message("this is a trace ID, so this runs ringctl traces get %s", id)
 				const flags = "since start end limit order cursor service environment service-namespace spans follow"
 				if flag := firstGiven(c, flags); flag != "" {
-					o.out.message("warning: --%s has no effect with a trace ID", flag)
+					return usageError("--%s has no effect with a trace ID", flag)
 				}
+				o.out.message("this is a trace ID, so this runs ringctl traces get %s", id)
 				get := tracesGetOptions{traceOptions: o.traceOptions, linksWithin: explore.LinksWithin}
 				return get.run(c.Context(), args[0])
 			}
@@ -152,7 +148,7 @@ json it prints one document per line.`,
 	c.Flags().StringVar(&o.cursor, "cursor", "", "continue an ordered search after the page that printed this `cursor`")
 	c.Flags().BoolVarP(&o.follow, "follow", "f", false,
 		"keep listing new traces; --limit applies only to the traces that already exist")
-	c.Flags().DurationVar(&o.followFor, "for", 0, "stop following after this time (default: run until interrupted)")
+	c.Flags().Var(durationValue(&o.followFor, 0), "for", "stop following after this time (default: run until interrupted)")
 	return withRules(c, unusedWith("end order cursor", "follow"), requires("for", "follow"))
 }
 

@@ -50,9 +50,9 @@ The exit code is 1 if nodes disagree, cannot be reached, or do not know each oth
 		},
 	}
 	c.Flags().BoolVar(&o.heartbeats, "heartbeats", false, "with two nodes: compare heartbeats too")
-	c.Flags().DurationVar(&o.tolerance, "tolerance", 30*time.Second, "ignore smaller differences between heartbeats")
+	c.Flags().Var(durationValue(&o.tolerance, 30*time.Second), "tolerance", "ignore smaller differences between heartbeats")
 	return withRules(c, unused("from"), requires("tolerance", "heartbeats"),
-		warn(unused(quorumFlags+" kafka-config")))
+		unused(quorumFlags+" kafka-config"))
 }
 
 // all compares the views of all members.

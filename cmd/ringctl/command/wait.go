@@ -47,13 +47,13 @@ Conditions (all of several --for must hold):
 	flags.StringArrayVar(&o.conditions, "for", nil, "the `condition`; can be repeated")
 	flags.StringVar(&o.ring, "ring", "", "the `ring` that the conditions apply to")
 	flags.StringVar(&o.allow, "allow", "ok", "the worst verdict that counts as healthy: ok or warning")
-	flags.DurationVar(&o.stableFor, "stable-for", 0, "how long the conditions must hold")
-	flags.DurationVar(&o.max, "max", 5*time.Minute, "give up after this time")
+	flags.Var(durationValue(&o.stableFor, 0), "stable-for", "how long the conditions must hold")
+	flags.Var(durationValue(&o.max, 5*time.Minute), "max", "give up after this time")
 	flags.BoolVar(&o.reachedOnly, "reached-only", false,
 		"ignore nodes that cannot be reached, for example through a tunnel; implies --assume-ready")
-	flags.DurationVar(&o.interval, "interval", 5*time.Second, "poll interval")
+	flags.Var(durationValue(&o.interval, 5*time.Second), "interval", "poll interval")
 	_ = c.RegisterFlagCompletionFunc("ring", f.completeAnyRing)
-	return withRules(c, unused("from"), warn(unused("kafka-config")))
+	return withRules(c, unused("from kafka-config"))
 }
 
 func (o *waitOptions) run(ctx context.Context) error {
@@ -68,7 +68,7 @@ func (o *waitOptions) run(ctx context.Context) error {
 	}
 	w := waiter{out: o.out, stableFor: o.stableFor, max: o.max, interval: o.interval, reachedOnly: o.reachedOnly}
 	if o.ring != "" && !slices.ContainsFunc(o.conditions, func(s string) bool { return s != "converged" }) {
-		o.out.message("warning: --ring has no effect with --for=converged, which compares all rings")
+		return usageError("--ring has no effect with --for=converged, which compares all rings")
 	}
 	for _, s := range o.conditions {
 		cond, err := o.parseCondition(s)

@@ -7,6 +7,8 @@ import (
 	"errors"
 	"net/http"
 	"time"
+
+	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 const (
@@ -67,7 +69,7 @@ func (g *Guard) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 		return
 	}
 	// The API server names its timeout. A late response would be an error, on which kubectl drain gives up.
-	timeout, err := time.ParseDuration(req.URL.Query().Get("timeout"))
+	timeout, err := humanize.ParseDuration(req.URL.Query().Get("timeout"))
 	if err != nil {
 		timeout = defaultTimeout
 	}

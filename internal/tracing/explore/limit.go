@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"strconv"
 	"time"
+
+	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 // refusedLimit matches the refusals of tempod and Tempo, the only place where they tell their max_result_limit.
@@ -29,7 +31,7 @@ func LongestRange(err error) (limit time.Duration) {
 		return 0
 	}
 	if match := refusedRange.FindStringSubmatch(err.Error()); match != nil {
-		limit, _ = time.ParseDuration(match[1])
+		limit, _ = humanize.ParseDuration(match[1])
 	}
 	return limit
 }
