@@ -57,7 +57,7 @@ func (o *recordOptions) run(ctx context.Context, path string) (err error) {
 	if err != nil {
 		return err
 	}
-	file, err := os.OpenFile(path, os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o600)
+	file, err := history.OpenToAppend(path)
 	if err != nil {
 		return fmt.Errorf("record: %w", err)
 	}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -102,13 +101,11 @@ func (o *lookupOptions) findTrace(ctx context.Context, id string) error {
 	if err != nil {
 		return err
 	}
-	var token []byte
-	if o.tokenFile != "" {
-		if token, err = os.ReadFile(o.tokenFile); err != nil {
-			return err
-		}
+	token, err := readToken(o.tokenFile)
+	if err != nil {
+		return err
 	}
-	copies, err := cl.FindTrace(ctx, o.tenant, id, strings.TrimSpace(string(token)), urls)
+	copies, err := cl.FindTrace(ctx, o.tenant, id, token, urls)
 	var some *client.UnreachableError
 	if errors.As(err, &some) {
 		for _, n := range some.Names() {

@@ -13,14 +13,13 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
 
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
 	"github.com/ringctl/ringctl/internal/ops/resolve"
 	"github.com/ringctl/ringctl/internal/support/shell"
+	"github.com/ringctl/ringctl/internal/support/textfile"
 )
 
 // planFile is a file of planned changes.
@@ -56,16 +55,12 @@ const (
 var errEmptyPlan = errors.New("is empty")
 
 func loadPlan(path string) (*planFile, error) {
-	raw, err := os.ReadFile(path)
+	raw, err := textfile.Read(path)
 	if err != nil {
 		return nil, fmt.Errorf("read plan: %w", err)
 	}
 	if len(raw) > maxPlanBytes {
 		return nil, fmt.Errorf("read plan: %s is larger than %d bytes", path, maxPlanBytes)
-	}
-	raw, _, err = transform.Bytes(unicode.BOMOverride(transform.Nop), raw) // editors on Windows write a BOM or UTF-16
-	if err != nil {
-		return nil, fmt.Errorf("read plan: %s: %w", path, err)
 	}
 	if len(bytes.TrimSpace(raw)) == 0 {
 		return nil, &model.Error{Code: model.CodeUsage, Op: "read plan", Err: fmt.Errorf("%s %w", path, errEmptyPlan),

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"unicode"
@@ -52,17 +51,9 @@ func (o *traceOptions) credentials(t settings.Traces, cluster client.Config) (tr
 	if cmp.Or(o.cluster.tls, o.cluster.context.TLS).SecretFile == "" { // the secret is for connections between nodes only
 		cfg.TLS = cluster.TLS
 	}
-	if t.TokenFile == "" {
-		return cfg, nil
-	}
-	token, err := os.ReadFile(t.TokenFile)
-	if err != nil {
-		return cfg, usageError("read the token: %w", err)
-	}
-	if cfg.Token = strings.TrimSpace(string(token)); cfg.Token == "" || strings.ContainsFunc(cfg.Token, unicode.IsControl) {
-		return cfg, usageError("read the token: %s must contain one line", t.TokenFile)
-	}
-	return cfg, nil
+	var err error
+	cfg.Token, err = readToken(t.TokenFile)
+	return cfg, err
 }
 
 // api returns a client of the query API, with tenant, token and TLS. Its method Do calls any path.

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"maps"
 	"os"
@@ -17,6 +18,7 @@ import (
 
 	"github.com/ringctl/ringctl/internal/support/durable"
 	"github.com/ringctl/ringctl/internal/support/humanize"
+	"github.com/ringctl/ringctl/internal/support/textfile"
 )
 
 // Duration is a time.Duration written as text like "1m30s" in YAML and JSON.
@@ -146,7 +148,7 @@ func (d Dirs) Load() (*File, error) {
 	if d.Config == "" {
 		return f, nil
 	}
-	raw, err := os.ReadFile(d.Path())
+	raw, err := textfile.Read(d.Path())
 	if errors.Is(err, fs.ErrNotExist) {
 		return f, nil
 	}
@@ -158,8 +160,12 @@ func (d Dirs) Load() (*File, error) {
 	}
 	dec := yaml.NewDecoder(bytes.NewReader(raw))
 	dec.KnownFields(true)
-	if err := dec.Decode(f); err != nil && len(bytes.TrimSpace(raw)) > 0 {
+	if err := dec.Decode(f); err != nil && !errors.Is(err, io.EOF) {
 		return nil, fmt.Errorf("read contexts: %s: %w", d.Path(), err)
+	}
+	var more any
+	if err := dec.Decode(&more); more != nil || (err != nil && !errors.Is(err, io.EOF)) {
+		return nil, fmt.Errorf("read contexts: %s has a second YAML document; move its contexts into the first", d.Path())
 	}
 	if f.Contexts == nil {
 		f.Contexts = map[string]Context{}

@@ -5,9 +5,9 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
-	"os"
 
 	"github.com/ringctl/ringctl/internal/support/security"
+	"github.com/ringctl/ringctl/internal/support/textfile"
 )
 
 // fromSecret returns the configuration for clusters whose nodes share a secret.
@@ -15,7 +15,7 @@ func (t TLS) fromSecret() (*tls.Config, error) {
 	if t.CA != "" || t.Cert != "" || t.Key != "" || t.ServerName != "" || t.Insecure {
 		return nil, errors.New("a cluster with a secret has no certificates; remove the other TLS settings")
 	}
-	secret, err := os.ReadFile(t.SecretFile)
+	secret, err := textfile.Read(t.SecretFile)
 	if err != nil {
 		return nil, fmt.Errorf("read cluster secret: %w", err)
 	}
@@ -43,7 +43,8 @@ func (t TLS) Load() (*tls.Config, error) {
 		if f.path == "" {
 			continue
 		}
-		if *f.data, err = os.ReadFile(f.path); err != nil {
+		*f.data, err = textfile.Read(f.path)
+		if err != nil {
 			return nil, fmt.Errorf("read certificates: %w", err)
 		}
 	}

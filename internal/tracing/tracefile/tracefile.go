@@ -12,31 +12,26 @@ import (
 	"fmt"
 	"io"
 	"iter"
-	"regexp"
 
 	"github.com/klauspost/compress/gzip"
 	"github.com/klauspost/compress/zstd"
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
 
 	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/internal/spans/translator"
+	"github.com/ringctl/ringctl/internal/support/textfile"
 )
 
 const (
 	// maxMessage bounds a length-prefixed message, also after decompression. The first byte of such a length is below
 	// that of a tab, so no text looks like one.
 	maxMessage = 128 << 20
-	// maxLayers bounds the compressions and encodings of a file.
+	// maxLayers bounds the compressions of a file.
 	maxLayers = 4
 )
 
 var (
 	gzipMagic = []byte("\x1f\x8b")
 	zstdMagic = []byte("\x28\xb5\x2f\xfd")
-	// Without a byte order mark, UTF-16 shows as ASCII with a zero beside each character.
-	littleEndian = regexp.MustCompile(`^([\t-~]\x00){4}`)
-	bigEndian    = regexp.MustCompile(`^(\x00[\t-~]){4}`)
 )
 
 // ErrFormat is the damage of a record that is in no known format.
@@ -62,8 +57,9 @@ type Record struct {
 func Read(ctx context.Context, file io.Reader) iter.Seq2[Record, error] {
 	return func(yield func(Record, error) bool) {
 		outer := &window{from: file}
-		in, release := unwrap(outer)
+		plain, release := decompress(outer)
 		defer release()
+		in := &window{from: textfile.NewReader(plain)} // no length of a message looks like a byte order mark
 		d := &decoder{translator: translator.New()}
 		defer d.close()
 		var records recordReader = &documents{in: in, decoder: d, line: 1}
@@ -94,8 +90,8 @@ type recordReader interface {
 	position() string
 }
 
-// unwrap removes the compression of a whole file, and converts its text to UTF-8.
-func unwrap(in *window) (_ *window, release func()) {
+// decompress removes the compression of a whole file.
+func decompress(in *window) (_ *window, release func()) {
 	var open []*zstd.Decoder
 	release = func() {
 		for _, z := range open {
@@ -117,10 +113,6 @@ func unwrap(in *window) (_ *window, release func()) {
 			if z, err = newZstd(in); err == nil {
 				inner, open = z, append(open, z)
 			}
-		case bytes.HasPrefix(head, []byte("\xff\xfe")), littleEndian.Match(head):
-			inner = transform.NewReader(in, unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewDecoder())
-		case bytes.HasPrefix(head, []byte("\xfe\xff")), bigEndian.Match(head):
-			inner = transform.NewReader(in, unicode.UTF16(unicode.BigEndian, unicode.UseBOM).NewDecoder())
 		default:
 			return in, release
 		}

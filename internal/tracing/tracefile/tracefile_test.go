@@ -84,8 +84,8 @@ func pretty(b []byte) []byte {
 	return line(out.Bytes())
 }
 
-func utf16(order unicode.Endianness, bom unicode.BOMPolicy) func([]byte) []byte {
-	return func(b []byte) []byte { return must(unicode.UTF16(order, bom).NewEncoder().Bytes(b)) }
+func utf16(order unicode.Endianness) func([]byte) []byte {
+	return func(b []byte) []byte { return must(unicode.UTF16(order, unicode.UseBOM).NewEncoder().Bytes(b)) }
 }
 
 // layout is a way to store a sequence of exports.
@@ -142,15 +142,13 @@ func summary(t *testing.T, file io.Reader) string {
 func TestLayouts(t *testing.T) {
 	wrappers := map[string]func([]byte) []byte{
 		"plain": same, "gzip": gzipOf, "zstd": zstdOf,
-		"zstd in gzip":    func(b []byte) []byte { return gzipOf(zstdOf(b)) },
-		"zstd in frames":  func(b []byte) []byte { return append(zstdOf(b[:50]), zstdOf(b[50:])...) },
-		"zeros, zstd":     func(b []byte) []byte { return append(make([]byte, 99), zstdOf(b)...) },
-		"one zero":        func(b []byte) []byte { return append([]byte{0}, b...) },
-		"zeros around":    func(b []byte) []byte { return slices.Concat(make([]byte, 3*chunk+1), b, make([]byte, 9)) },
-		"UTF-16LE":        utf16(unicode.LittleEndian, unicode.UseBOM),
-		"UTF-16BE":        utf16(unicode.BigEndian, unicode.UseBOM),
-		"UTF-16LE no BOM": utf16(unicode.LittleEndian, unicode.IgnoreBOM),
-		"UTF-16BE no BOM": utf16(unicode.BigEndian, unicode.IgnoreBOM),
+		"zstd in gzip":   func(b []byte) []byte { return gzipOf(zstdOf(b)) },
+		"zstd in frames": func(b []byte) []byte { return append(zstdOf(b[:50]), zstdOf(b[50:])...) },
+		"zeros, zstd":    func(b []byte) []byte { return append(make([]byte, 99), zstdOf(b)...) },
+		"one zero":       func(b []byte) []byte { return append([]byte{0}, b...) },
+		"zeros around":   func(b []byte) []byte { return slices.Concat(make([]byte, 3*chunk+1), b, make([]byte, 9)) },
+		"UTF-16LE":       utf16(unicode.LittleEndian),
+		"UTF-16BE":       utf16(unicode.BigEndian),
 	}
 	large := strings.Repeat("ü", chunk)
 	for name, l := range layouts {

@@ -1,0 +1,24 @@
+package command
+
+import (
+	"strings"
+	"unicode"
+
+	"github.com/ringctl/ringctl/internal/support/textfile"
+)
+
+// readToken returns the token in the file of --token-file; "" if no file is named.
+func readToken(path string) (string, error) {
+	if path == "" {
+		return "", nil
+	}
+	text, err := textfile.Read(path)
+	if err != nil {
+		return "", usageError("read the token: %w", err)
+	}
+	token := strings.TrimSpace(string(text))
+	if token == "" || strings.ContainsFunc(token, unicode.IsControl) {
+		return "", usageError("read the token: %s must contain one line", path)
+	}
+	return token, nil
+}
