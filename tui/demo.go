@@ -27,6 +27,8 @@ type Nodes interface {
 	// Add starts another process like the named one in its zone, and AddZone some in a new zone.
 	Add(ctx context.Context, like string) (string, error)
 	AddZone(ctx context.Context, like string) (string, error)
+	// ToggleNoise starts or stops the traffic of a tenant that is too large for its shard.
+	ToggleNoise() string
 }
 
 // demoAction is a change of the processes, with its key and its word in the command :demo.
@@ -67,8 +69,8 @@ func (s *screens) demoSubjects() []string {
 
 // onDemoKey handles the keys that only the demo has.
 func (m *Model) onDemoKey(key string) tea.Cmd {
-	if noisy, ok := m.session.about.Nodes.(interface{ ToggleNoise() string }); ok && key == "!" {
-		return m.onDemo(demoMsg{done: []string{noisy.ToggleNoise()}})
+	if nodes := m.session.about.Nodes; nodes != nil && key == "!" {
+		return m.onDemo(demoMsg{done: []string{nodes.ToggleNoise()}})
 	}
 	i := slices.IndexFunc(demoActions, func(a demoAction) bool { return a.key == key })
 	if i < 0 || m.session.about.Nodes == nil {

@@ -36,6 +36,8 @@ func (fakeNodes) AddZone(_ context.Context, like string) (string, error) {
 	return "added a zone like " + like, nil
 }
 
+func (fakeNodes) ToggleNoise() string { return "started a noisy tenant" }
+
 // showRing returns the drawing of the largest ring in a window.
 func showRing(t *testing.T, s *model.Snapshot, w, h int) string {
 	m := New(t.Context(), Options{Source: &fake{shots: []*model.Snapshot{s}}, Theme: "mono", Now: noon})

@@ -10,20 +10,14 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/internal/support/clock"
 	"github.com/ringctl/ringctl/internal/tracing/explore"
 )
 
-// TraceQuerier is an optional interface of a [TraceSource]. With it the dashboard lists services, compares spans,
-// follows searches and completes queries.
-type TraceQuerier interface {
-	// Query gets the JSON at an escaped path of Tempo's HTTP API. missing is the text of a Warning header.
-	Query(ctx context.Context, tenant, path string, params url.Values) (body []byte, missing string, err error)
-}
-
 // tenantAPI is the query API of one tenant.
 type tenantAPI struct {
-	source TraceQuerier
+	source TraceSource
 	tenant string
 }
 
@@ -31,6 +25,14 @@ type tenantAPI struct {
 func (a tenantAPI) Query(ctx context.Context, path string, params url.Values) ([]byte, string, error) {
 	return a.source.Query(ctx, a.tenant, path, params)
 }
+
+// ReadOTLP implements explore.API.
+func (a tenantAPI) ReadOTLP(ctx context.Context, id trace.ID, params url.Values) ([]byte, string, error) {
+	return a.source.ReadOTLP(ctx, a.tenant, id, params)
+}
+
+// KeepsLastSteps implements explore.API. It is false, because the server may be Tempo.
+func (tenantAPI) KeepsLastSteps() bool { return false }
 
 // exploredMsg has the function that shows the result of a request, unless a later one has replaced it.
 type exploredMsg struct {
@@ -41,7 +43,7 @@ type exploredMsg struct {
 
 // exploration is the latest request of each screen that uses package explore.
 type exploration struct {
-	source                                  TraceQuerier // can be nil
+	source                                  TraceSource // can be nil
 	services, operations, differences, tags traceRequest
 	origins                                 traceRequest
 	// known has the completions by attribute; "" stands for the names. The list is nil until it has been read.

@@ -41,7 +41,7 @@ func newSession(parent context.Context, src Source, o *Options, ids *requests) *
 	s.details = &details{ctx: ctx, source: s.about.details, timeout: o.Timeout}
 	s.logs = logs{ctx: ctx, source: src, requests: ids}
 	s.screens.current, s.screens.traces.Tenant = "overview", s.about.Tenant
-	s.exploring.source, s.screens.traces.Explores = s.about.Traces.(TraceQuerier)
+	s.exploring.source, s.screens.traces.Explores = s.about.Traces, s.about.Traces != nil
 	s.screens.whatif.Flags = s.about.Flags
 	return s
 }

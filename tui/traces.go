@@ -3,6 +3,7 @@ package tui
 import (
 	"context"
 	"errors"
+	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -21,6 +22,9 @@ import (
 type TraceSource interface {
 	Search(ctx context.Context, tenant string, s traceclient.Search) (*traceclient.Results, error)
 	Get(ctx context.Context, tenant string, id trace.ID) (*tracetree.Trace, error)
+	// Query and ReadOTLP are the methods of explore.API for a tenant.
+	Query(ctx context.Context, tenant, path string, params url.Values) (body []byte, missing string, err error)
+	ReadOTLP(ctx context.Context, tenant string, id trace.ID, params url.Values) (otlp []byte, missing string, err error)
 }
 
 var errNoTraces = errors.New("traces can be read from a running cluster of tempod or Tempo only")

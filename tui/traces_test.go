@@ -2,8 +2,10 @@ package tui
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math/rand/v2"
+	"net/url"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -71,6 +73,16 @@ func (*fakeTraces) Get(_ context.Context, _ string, id trace.ID) (*tracetree.Tra
 		t.Partial, t.Missing = true, "recent spans of zone b"
 	}
 	return t, err
+}
+
+var errOnlySearches = errors.New("this source only searches")
+
+func (*fakeTraces) Query(context.Context, string, string, url.Values) ([]byte, string, error) {
+	return nil, "", errOnlySearches
+}
+
+func (*fakeTraces) ReadOTLP(context.Context, string, trace.ID, url.Values) ([]byte, string, error) {
+	return nil, "", errOnlySearches
 }
 
 // TestTracesAnyKeys presses random keys on hostile and deep traces. Nothing may control the terminal or leave the window.

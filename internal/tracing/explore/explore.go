@@ -17,6 +17,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/internal/tracing/tracetree"
 )
 
@@ -24,6 +25,11 @@ import (
 type API interface {
 	// Query gets the JSON at an escaped path. missing is the text of a Warning header.
 	Query(ctx context.Context, path string, params url.Values) (body []byte, missing string, err error)
+	// ReadOTLP reads a trace as protobuf, which costs both sides less than JSON.
+	ReadOTLP(ctx context.Context, id trace.ID, params url.Values) (otlp []byte, missing string, err error)
+	// KeepsLastSteps reports whether the server is known to return the newest steps of a range query, which Tempo 3
+	// drops. That spares the queries that look for dropped steps.
+	KeepsLastSteps() bool
 }
 
 // Coverage describes the data behind a result.
@@ -47,7 +53,6 @@ func invalid(format string, args ...any) error { return InputError{fmt.Errorf(fo
 // session runs the queries of one result, and collects what they lack.
 type session struct {
 	api        API
-	server     API // api without its place
 	place      Place
 	start, end time.Time
 	isVerbatim bool          // the queries are those of a user
@@ -62,8 +67,7 @@ type session struct {
 }
 
 func newSession(api API, r Range) *session {
-	server, place := unplaced(api)
-	return &session{api: api, server: server, place: place, start: r.Start.Truncate(time.Second).UTC(),
+	return &session{api: api, place: placeOf(api), start: r.Start.Truncate(time.Second).UTC(),
 		end: r.End.Add(time.Second - 1).Truncate(time.Second).UTC(), running: make(chan struct{}, parallelQueries)}
 }
 

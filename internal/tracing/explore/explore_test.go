@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // fakeAPI returns a body for each query.
@@ -15,6 +17,12 @@ type fakeAPI func(query string) string
 func (f fakeAPI) Query(_ context.Context, _ string, params url.Values) ([]byte, string, error) {
 	return []byte(f(params.Get("q"))), "", nil
 }
+
+func (fakeAPI) ReadOTLP(context.Context, trace.ID, url.Values) ([]byte, string, error) {
+	return nil, "", nil
+}
+
+func (fakeAPI) KeepsLastSteps() bool { return false }
 
 var hour = Range{time.Unix(3600, 0), time.Unix(7200, 0)}
 

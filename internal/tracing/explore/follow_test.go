@@ -14,7 +14,7 @@ import (
 	"github.com/ringctl/ringctl/internal/tracing/tracetree/treetest"
 )
 
-type brokenAPI struct{}
+type brokenAPI struct{ explore.API }
 
 func (brokenAPI) Query(context.Context, string, url.Values) ([]byte, string, error) {
 	return nil, "", errors.New("unreachable")

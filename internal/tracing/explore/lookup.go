@@ -3,7 +3,6 @@ package explore
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
 	"net/url"
 	"time"
@@ -12,11 +11,6 @@ import (
 	"github.com/ringctl/ringctl/internal/tracing/tracetree"
 )
 
-// otlpReader is an [API] that can read a trace as protobuf, which costs both sides less than JSON.
-type otlpReader interface {
-	ReadOTLP(ctx context.Context, id trace.ID, params url.Values) (otlp []byte, missing string, err error)
-}
-
 // trace reads a trace that has spans in the range. One that is not found is partial.
 func (s *session) trace(ctx context.Context, text string) (*tracetree.Trace, error) {
 	const margin = 30 * time.Minute // spares the server the blocks of other times
@@ -24,11 +18,7 @@ func (s *session) trace(ctx context.Context, text string) (*tracetree.Trace, err
 	if err != nil {
 		return nil, err
 	}
-	read := s.readJSON
-	if r, ok := s.server.(otlpReader); ok {
-		read = r.ReadOTLP
-	}
-	otlp, missing, err := read(ctx, id, url.Values{"span_pruning": {"false"},
+	otlp, missing, err := s.api.ReadOTLP(ctx, id, url.Values{"span_pruning": {"false"},
 		"start": {fmt.Sprint(max(s.start.Add(-margin).Unix(), 1))}, "end": {seconds(s.end.Add(margin))}})
 	if err != nil {
 		return nil, err
@@ -42,20 +32,4 @@ func (s *session) trace(ctx context.Context, text string) (*tracetree.Trace, err
 	}
 	tree.Partial, tree.Missing = missing != "", tracetree.Line(missing)
 	return tree, nil
-}
-
-func (s *session) readJSON(ctx context.Context, id trace.ID, params url.Values) (otlp []byte, missing string, _ error) {
-	body, missing, err := s.api.Query(ctx, "/api/v2/traces/"+id.String(), params)
-	if err != nil {
-		return nil, "", err
-	}
-	var envelope struct{ Status, Message string }
-	otlp, err = trace.FromJSON(nil, body)
-	if err := cmp.Or(err, json.Unmarshal(body, &envelope)); err != nil {
-		return nil, "", fmt.Errorf("trace %s is invalid: %s", id, tracetree.Line(err.Error()))
-	}
-	if envelope.Status == "PARTIAL" {
-		missing = cmp.Or(envelope.Message, "spans that the server does not name")
-	}
-	return otlp, missing, nil
 }

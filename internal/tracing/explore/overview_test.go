@@ -18,7 +18,7 @@ type countingAPI struct {
 	queries atomic.Int64
 }
 
-func (*countingAPI) KeepsLastSteps() {}
+func (*countingAPI) KeepsLastSteps() bool { return true }
 
 func (c *countingAPI) Query(ctx context.Context, path string, params url.Values) ([]byte, string, error) {
 	c.queries.Add(1)

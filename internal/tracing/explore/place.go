@@ -33,12 +33,10 @@ func In(api API, place Place) API {
 	return placedAPI{api, place}
 }
 
-// unplaced returns the API that was given to [In], with its optional methods, and the place.
-func unplaced(api API) (API, Place) {
-	if p, ok := api.(placedAPI); ok {
-		return p.API, p.place
-	}
-	return api, Place{}
+// placeOf returns the place that was given to [In].
+func placeOf(api API) Place {
+	placed, _ := api.(placedAPI)
+	return placed.place
 }
 
 // WithPlace is [WithService] for a place.

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/internal/tracing/explore"
 	"github.com/ringctl/ringctl/internal/tracing/explore/exploretest"
 	"github.com/ringctl/ringctl/internal/tracing/tracetree/treetest"
@@ -19,6 +20,11 @@ type damagedAPI struct{ explore.API }
 func (d damagedAPI) Query(ctx context.Context, path string, params url.Values) ([]byte, string, error) {
 	body, _, err := d.API.Query(ctx, path, params)
 	return body, "one block", err
+}
+
+func (d damagedAPI) ReadOTLP(ctx context.Context, id trace.ID, params url.Values) ([]byte, string, error) {
+	otlp, _, err := d.API.ReadOTLP(ctx, id, params)
+	return otlp, "one block", err
 }
 
 // TestEnvironmentsAndNamesWithIDs has one service in two environments, of which staging gets slow.

@@ -12,10 +12,9 @@ import (
 //
 // Tempo 3 ends a range query at the last whole step before its query_end_cutoff, and does not say so. The steps that
 // it drops are the newest, which matter most to a gate. It does serve them as instant queries. The cutoff only
-// moves forward, so they are determined first: the query itself then lacks no others. An API that is known to be
-// tempod's spares that with a method KeepsLastSteps.
+// moves forward, so they are determined first: the query itself then lacks no others.
 func (s *session) steps(ctx context.Context, query string, step time.Duration) ([]wireSeries, error) {
-	if _, ok := s.server.(interface{ KeepsLastSteps() }); ok {
+	if s.api.KeepsLastSteps() {
 		return s.between(ctx, query, Range{s.start, s.end}, step)
 	}
 	dropped, err := s.sharedDroppedSteps(ctx, step)

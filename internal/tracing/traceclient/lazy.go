@@ -42,6 +42,17 @@ func (l *Lazy) Query(
 	return body, missing, err
 }
 
+// ReadOTLP is [Client.ReadOTLP] for a tenant.
+func (l *Lazy) ReadOTLP(
+	ctx context.Context, tenant string, id trace.ID, params url.Values,
+) (otlp []byte, missing string, _ error) {
+	_, err := call(ctx, l, tenant, func(c *Client) (_ *struct{}, err error) {
+		otlp, missing, err = c.ReadOTLP(ctx, id, params)
+		return nil, err
+	})
+	return otlp, missing, err
+}
+
 func (l *Lazy) open(ctx context.Context) (*Client, error) {
 	l.opening.Lock()
 	defer l.opening.Unlock()

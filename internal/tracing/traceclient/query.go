@@ -13,3 +13,6 @@ func (c *Client) Query(ctx context.Context, path string, params url.Values) (bod
 	}
 	return resp.Body, warning(resp.Header), nil
 }
+
+// KeepsLastSteps implements explore.API. It is false, because the server may be Tempo.
+func (*Client) KeepsLastSteps() bool { return false }

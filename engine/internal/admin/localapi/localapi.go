@@ -72,4 +72,4 @@ func New(t Transport) Client {
 }
 
 // KeepsLastSteps spares package explore the queries that find the steps which Tempo drops.
-func (Client) KeepsLastSteps() {}
+func (Client) KeepsLastSteps() bool { return true }
