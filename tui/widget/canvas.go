@@ -5,6 +5,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/charmbracelet/x/ansi"
+
+	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 // cell is one place on the screen. Covered cells belong to the wide character to
@@ -300,43 +302,31 @@ func Wrap(s string, w int) []string {
 		return nil
 	}
 	var lines []string
-	for _, para := range strings.Split(s, "\n") {
-		line := ""
-		for _, word := range strings.Fields(para) {
-			for Width(word) > w {
-				head := cut(word, w-Width(line)-min(len(line), 1), line == "")
-				if head == "" {
-					lines, line = append(lines, line), ""
-					continue
-				}
-				lines, line = append(lines, join(line, head)), ""
-				word = word[len(head):]
+	for paragraph := range strings.SplitSeq(s, "\n") {
+		var parts []string
+		for word := range strings.FieldsSeq(paragraph) {
+			for Width(word) > w { // a canvas would hide the rest
+				head := cut(word, w)
+				parts, word = append(parts, head), word[len(head):]
 			}
-			if line != "" && Width(line)+1+Width(word) > w {
-				lines, line = append(lines, line), ""
-			}
-			line = join(line, word)
+			parts = append(parts, word+" ")
 		}
-		lines = append(lines, line)
+		if len(parts) == 0 {
+			lines = append(lines, "")
+		}
+		lines = append(lines, humanize.Fill(parts, w, w, Width)...)
 	}
 	return lines
 }
 
-func join(line, word string) string {
-	if line == "" {
-		return word
-	}
-	return line + " " + word
-}
-
-// cut returns the longest prefix of s that fits in w columns. With some, it is at
-// least one cluster, even on the narrowest line.
-func cut(s string, w int, some bool) string {
+// cut returns the longest prefix of s that fits in w columns. It is at least one
+// cluster, even on the narrowest line.
+func cut(s string, w int) string {
 	n, used := 0, 0
 	for n < len(s) {
 		text, tw := nextCluster(s[n:])
 		tw = max(tw, -tw)
-		if used+tw > w && (n > 0 || !some) {
+		if used+tw > w && n > 0 {
 			break
 		}
 		n, used = n+len(text), used+tw

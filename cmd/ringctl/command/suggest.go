@@ -12,6 +12,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/ops/resolve"
+	"github.com/ringctl/ringctl/internal/support/humanize"
 	"github.com/ringctl/ringctl/internal/support/shell"
 )
 
@@ -141,7 +142,7 @@ func (f *factory) warnOfUnknownTopic(root *cobra.Command, args []string) {
 
 // suggest replaces the hint of an error about an unknown name when similar names exist.
 func suggest(e *model.Error, name string, names []string) error {
-	if near := model.Nearest(name, names); len(near) > 0 {
+	if near := humanize.Nearest(name, names); len(near) > 0 {
 		e.Hint = "did you mean " + strings.Join(near, ", ") + "?"
 	}
 	return e

@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"github.com/charmbracelet/x/ansi"
+
+	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 const (
@@ -187,7 +189,7 @@ func (f *fitted) writeUnder(out *strings.Builder, row []Cell, color bool) {
 		return
 	}
 	width := f.limit - len(underIndent)
-	for _, line := range fill(parts, width, width) {
+	for _, line := range humanize.Fill(parts, width, width, ansi.StringWidth) {
 		out.WriteString(Wrap(underIndent+line, f.limit) + "\n")
 	}
 }
@@ -195,7 +197,7 @@ func (f *fitted) writeUnder(out *strings.Builder, row []Cell, color bool) {
 func (f *fitted) writeRow(out *strings.Builder, row []Cell, color bool) {
 	parts, height := make([][]string, len(f.beside)), 0
 	for n, c := range f.beside {
-		parts[n] = fill(words(f.cell(row, c).Text), f.widths[c], f.widths[c])
+		parts[n] = humanize.Fill(words(f.cell(row, c).Text), f.widths[c], f.widths[c], ansi.StringWidth)
 		height = max(height, len(parts[n]))
 	}
 	for y := range height {

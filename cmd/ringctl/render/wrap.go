@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"github.com/charmbracelet/x/ansi"
+
+	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 var (
@@ -50,7 +52,8 @@ func wrapLine(line string, width int, split func(string) []string) string {
 		parts, end, width = shellWord.FindAllString(body, -1), " \\\n", width-2
 	}
 	margin := line[:len(line)-len(body)]
-	return margin + strings.Join(fill(parts, width-len(margin), width-indent), end+strings.Repeat(" ", indent))
+	lines := humanize.Fill(parts, width-len(margin), width-indent, ansi.StringWidth)
+	return margin + strings.Join(lines, end+strings.Repeat(" ", indent))
 }
 
 // WrapHelp fits a help text into a terminal. It fills again the paragraphs that have a line that is too wide, and it
@@ -71,7 +74,7 @@ func WrapHelp(text string, width int) string {
 		case !tooWide, !isProse(lines[0]) && strings.Contains(first, "ringctl ") && !strings.Contains(first, "  "):
 			out = append(out, lines[:n]...)
 		case isProse(lines[0]):
-			out = append(out, fill(plain(strings.Join(lines[:n], " ")), width, width)...)
+			out = append(out, humanize.Wrap(strings.Join(lines[:n], " "), width, ansi.StringWidth)...)
 		default:
 			out = append(out, wrapLine(lines[0], width, plain))
 		}
@@ -91,16 +94,4 @@ func words(text string) (parts []string) {
 		from = at[1]
 	}
 	return append(parts, word.FindAllString(text[from:], -1)...)
-}
-
-// fill joins parts to lines of a width. The first line has a width of its own.
-func fill(parts []string, first, others int) (lines []string) {
-	line, width := "", first
-	for _, part := range parts {
-		if line != "" && ansi.StringWidth(line+strings.TrimRight(part, " ")) > width {
-			lines, line, width = append(lines, strings.TrimRight(line, " ")), "", others
-		}
-		line += part
-	}
-	return append(lines, strings.TrimRight(line, " "))
 }
