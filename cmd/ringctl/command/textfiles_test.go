@@ -14,6 +14,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 
 	"github.com/ringctl/ringctl/client/clienttest"
+	"github.com/ringctl/ringctl/internal/support/security"
 )
 
 // savedBy returns a text as an editor or a shell saves it.
@@ -78,7 +79,9 @@ func TestFilesFromWindows(t *testing.T) {
 		fmt.Fprint(w, `{"traces":[],"metrics":{}}`)
 	}))
 	defer server.Close()
-	CERTS
+	if _, err := security.WriteCertificates(".", nil); err != nil {
+		t.Fatal(err)
+	}
 	seeds, search := " --label test --seeds "+cluster.Addr("one"), "traces search --api "+server.URL+" --token-file token"
 	record := "history record history --observe --for 300ms" + seeds
 	succeed(t, record, "")
@@ -91,7 +94,7 @@ func TestFilesFromWindows(t *testing.T) {
 		"plan":                        `{"apiVersion":"ringctl/v1","kind":"StagedChanges",` + "\n" + `"changes":[]}` + "\n",
 		"spans":                       spans,
 	}
-	for _, name := range []string{"history", "ca.crt", "node.crt", "node.key"} {
+	for _, name := range []string{"history", "ca.pem", "node.pem", "node.key"} {
 		files[name] = readFile(t, name)
 	}
 	for form, save := range savedBy {
@@ -100,7 +103,7 @@ func TestFilesFromWindows(t *testing.T) {
 		}
 		for _, c := range []struct{ line, want string }{
 			{"context list -o name", "prod\n"},
-			{search + " --tls-ca ca.crt --tls-cert node.crt --tls-key node.key -o json", "TraceSearch"},
+			{search + " --tls-ca ca.pem --tls-cert node.pem --tls-key node.key -o json", "TraceSearch"},
 			{search + " --tls-cluster-secret secret -o json", "TraceSearch"},
 			{"plan apply plan --dry-run -o json" + seeds, "StagedChanges"},
 			{"traces import spans - --dry-run -o json", `"spans": 2`},
