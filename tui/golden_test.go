@@ -40,9 +40,9 @@ func TestGoldenScreens(t *testing.T) {
 		{"drain", []string{"3", "j", "D"}},
 		{"drain-window", []string{"3", "j", "D", "d", "r", "a", "i", "n", "space", "1", "enter"}},
 		{"command", []string{":", "d", "e"}},
-		{"traces", []string{"8", "j"}},
-		{"waterfall", []string{"8", "enter", "j", "space", "e"}},
-		{"owners", []string{"8", "o"}},
+		{"traces", []string{"8", "8", "j"}},
+		{"waterfall", []string{"8", "8", "enter", "j", "space", "e"}},
+		{"owners", []string{"8", "8", "o"}},
 	}
 	for _, s := range screens {
 		for _, theme := range []string{"dark", "mono"} {
@@ -135,7 +135,7 @@ func TestASCII(t *testing.T) {
 		defer d.end()
 		d.wait(3 * time.Second)
 		for _, keys := range [][]string{{"1"}, {"2"}, {"o"}, {"o", "m"}, {"3"}, {"4"}, {"5"}, {"6"}, {"7", "a"}, {"2", "m", "enter"},
-			{"8"}, {"enter"}, {"o"}, {"?"}} {
+			{"8"}, {"8"}, {"enter"}, {"o"}, {"?"}} {
 			d.press(keys...)
 			for i, r := range d.View().Content {
 				if r > 0x7e || r < ' ' && r != '\n' && r != 0x1b {
@@ -152,7 +152,7 @@ func TestWindow(t *testing.T) {
 		d := drive(scriptSource("traces"), Options{})
 		defer d.end()
 		d.wait(2 * time.Second)
-		for _, tab := range []string{"1", "2", "3", "4", "5", "6", "7", "8", "enter", "o"} {
+		for _, tab := range []string{"1", "2", "3", "4", "5", "6", "7", "8", "8", "enter", "o"} {
 			d.press(tab)
 			for _, w := range []int{0, 1, 20, 59, 60, 61, 80, 99, 118, 119, 160, 400} {
 				for _, h := range []int{0, 1, 5, 19, 20, 21, 24, 40, 120} {

@@ -31,7 +31,7 @@ func TestTraffic(t *testing.T) {
 		}
 		set(client.Traffic{Spans: 13000, Refused: 60, Writes: 20, Seconds: 1.05}, nil)
 		d.wait(6 * time.Second)
-		for _, want := range []string{" 6,000 ", " 30 ", " 5ms "} {
+		for _, want := range []string{" 6k ", " 30 ", " 5ms "} {
 			if !strings.Contains(d.plain(), want) {
 				t.Errorf("%q is missing:\n%s", want, d.plain())
 			}

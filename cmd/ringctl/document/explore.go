@@ -141,6 +141,9 @@ func MetricValue(m *explore.MetricsResult, value float64) string {
 	if m.Seconds && math.Abs(value) < float64(math.MaxInt64/time.Second) {
 		return tracetree.FormatDuration(time.Duration(value * float64(time.Second)))
 	}
+	if math.Abs(value) >= 1000 && math.Abs(value) < 1e15 { // "1.2k" would not show why 1201 fails a threshold of 1200
+		return humanize.Integer(int64(math.Round(value)))
+	}
 	return humanize.Number(value)
 }
 

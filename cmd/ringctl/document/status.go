@@ -87,7 +87,7 @@ func Status(s *model.Snapshot) *render.Document {
 			r.Write, r.Read = nil, nil
 		}
 		t.Add(r.Name, VerdictCell(r.Verdict), fmt.Sprintf("%d/%d", r.Healthy, r.Members), humanize.Counts(r.States), zonesText(r.Zones),
-			quorumCell(r.Write), quorumCell(r.Read), spreadText(cmp.Or(r.EffectiveSpread, r.Spread)), r.Key,
+			quorumCell(r.Write), quorumCell(r.Read), spreadText(r.EffectiveSpread, r.Spread), r.Key,
 			factorText(r.ReplicationFactor, r.Assumed),
 			humanize.Duration(time.Duration(r.HeartbeatTimeout)), r.Tokens, r.Bytes, r.Hash, r.Problem)
 	}
@@ -156,8 +156,10 @@ func quorumCell(q *model.Quorum) render.Cell {
 	}
 }
 
-// spreadText returns the load of the busiest owner relative to the mean.
-func spreadText(s model.Spread) string {
+// spreadText returns the load of the busiest owner relative to the mean. A partition ring has only the spread of its
+// tokens.
+func spreadText(effective, tokens model.Spread) string {
+	s := cmp.Or(effective, tokens)
 	if s.MaxOverMean == 0 {
 		return "-"
 	}

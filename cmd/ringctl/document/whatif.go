@@ -75,7 +75,7 @@ func Simulation(s *model.Snapshot, sim *model.Simulation, loads bool) *render.Do
 		t.Add("replication factor", b.ReplicationFactor, f.ReplicationFactor)
 		t.Add("write quorum", quorumCell(b.Write), quorumCell(f.Write))
 		t.Add("read quorum", quorumCell(b.Read), quorumCell(f.Read))
-		t.Add("busiest instance", spreadCell(b.EffectiveSpread, b.Spread), spreadCell(f.EffectiveSpread, f.Spread))
+		t.Add("busiest instance", spreadText(b.EffectiveSpread, b.Spread), spreadText(f.EffectiveSpread, f.Spread))
 		t.Add("replicas moved", "", percentCell(sim.Moved))
 	}
 	var lost []string
