@@ -38,25 +38,12 @@ func NewTable(scope Scope, entries []trace.Group) (*Table, error) {
 }
 
 // TableOf is [NewTable] for entries that were checked when they arrived. Malformed attributes count as absent.
-//
-// Not for use outside this module.
 func TableOf(scope Scope, entries groupset.List) *Table { return &Table{list: entries, scope: scope} }
-
-// JoinTables concatenates tables of one scope.
-func JoinTables(tables ...*Table) *Table {
-	scope, lists := ScopeResource, make([]groupset.List, len(tables))
-	for i, t := range tables {
-		scope, lists[i] = t.scope, t.list
-	}
-	return TableOf(scope, groupset.Concat(lists...))
-}
 
 // Len returns the number of entries.
 func (t *Table) Len() int { return t.list.Len() }
 
 // List returns the entries as parts, for work that need not be repeated for each entry with the same attribute.
-//
-// Not for use outside this module.
 func (t *Table) List() *groupset.List { return &t.list }
 
 // Entry returns entry i as received.
@@ -78,8 +65,6 @@ func (t *Table) attrField() uint64 {
 }
 
 // PartAttr decodes a part of [Table.List] into a, and reports whether it is an attribute.
-//
-// Not for use outside this module.
 func (t *Table) PartAttr(part uint32, a *trace.Attr) bool {
 	return trace.ReadAttrField(t.list.Part(part), t.attrField(), a)
 }

@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/engine/internal/columnar/groupset"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
@@ -59,7 +60,7 @@ func TestTableAgreesWithDecoding(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		table := columnar.JoinTables(first, second)
+		table := columnar.TableOf(scope, groupset.Concat(*first.List(), *second.List()))
 		for i, g := range groups {
 			checkEntry(t, table, i, decode(t, scope, g.Raw))
 			if got := table.Entry(i).Raw; !slices.Equal(got, g.Raw) {

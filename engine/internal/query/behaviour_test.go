@@ -12,19 +12,19 @@ import (
 	"testing"
 
 	"github.com/ringctl/ringctl/engine/internal/columnar"
-	"github.com/ringctl/ringctl/engine/internal/query/dedup"
 	"github.com/ringctl/ringctl/engine/internal/query/eval"
 	"github.com/ringctl/ringctl/engine/internal/query/metrics"
 	"github.com/ringctl/ringctl/engine/internal/query/querytest"
 	"github.com/ringctl/ringctl/engine/internal/query/search"
 	"github.com/ringctl/ringctl/engine/internal/support/budget"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
 
 func find(t *testing.T, sources []columnar.Source, req search.Request) *search.Result {
 	t.Helper()
-	res, err := search.Run(t.Context(), sources, req)
+	res, err := querytest.RunSearch(t.Context(), sources, req)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -99,7 +99,7 @@ func TestTokenRanges(t *testing.T) {
 		if i+1 < len(cuts) {
 			last = cuts[i+1] - 1
 		}
-		tokens := []dedup.TokenRange{{First: from, Last: last}}
+		tokens := []ring.TokenRange{{First: from, Last: last}}
 		src := spread(t, r, otlp)
 		sum.Merge(find(t, src, search.Request{Query: "{ } | count() > 2", Limit: 1000, Tenant: "t", Tokens: tokens}), 1000, 0)
 		a, err := answer(t, src, metrics.Request{Query: "{ } | count_over_time()", Start: querytest.Epoch - 1e9, End: querytest.Epoch + 4e12, Instant: true, Tenant: "t", Tokens: tokens})
@@ -141,10 +141,10 @@ func TestPartialAnswers(t *testing.T) {
 	otlp := scriptSpans(t)
 	src := []columnar.Source{memory(t, otlp[0]), faulty{memory(t, otlp[1])}}
 	res := find(t, src, search.Request{Query: "{ kind = server }"})
-	if traceIDs(res) != "1" || len(res.Partial) != 1 || !strings.Contains(res.Partial[0], "block 7: ") || !strings.Contains(res.Partial[0], "disk on fire") {
+	if traceIDs(res) != "1" || len(res.Partial) != 1 || !strings.Contains(res.Partial[0].Text, "block 7: ") || !strings.Contains(res.Partial[0].Text, "disk on fire") {
 		t.Errorf("search: %s, %q", traceIDs(res), res.Partial)
 	}
-	m, err := metrics.Run(t.Context(), src, metrics.Request{Query: "{ } | rate()", Start: querytest.Epoch, End: querytest.Epoch + 30e9})
+	m, err := querytest.RunMetrics(t.Context(), src, metrics.Request{Query: "{ } | rate()", Start: querytest.Epoch, End: querytest.Epoch + 30e9})
 	if err != nil || len(m.Partial) != 1 || len(m.Functions[0].Series) != 1 {
 		t.Errorf("metrics: %v, %+v", err, m)
 	}
@@ -154,10 +154,10 @@ func TestEndOfContext(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	src := []columnar.Source{memory(t, scriptSpans(t)...)}
-	if _, err := search.Run(ctx, src, search.Request{Query: "{ .a =~ `.*x` }"}); !errors.Is(err, context.Canceled) {
+	if _, err := querytest.RunSearch(ctx, src, search.Request{Query: "{ .a =~ `.*x` }"}); !errors.Is(err, context.Canceled) {
 		t.Errorf("search: %v", err)
 	}
-	if _, err := metrics.Run(ctx, src, metrics.Request{Query: "{ } | rate()", Start: querytest.Epoch, End: querytest.Epoch + 2e9}); !errors.Is(err, context.Canceled) {
+	if _, err := querytest.RunMetrics(ctx, src, metrics.Request{Query: "{ } | rate()", Start: querytest.Epoch, End: querytest.Epoch + 2e9}); !errors.Is(err, context.Canceled) {
 		t.Errorf("metrics: %v", err)
 	}
 }
@@ -191,11 +191,11 @@ func TestTooManySeries(t *testing.T) {
 	src := []columnar.Source{memory(t, chain(20_000))}
 	req := metrics.Request{Query: "{ } | count_over_time() by (span.n)", Start: querytest.Epoch, End: querytest.Epoch + 9000e9, Step: 1e9}
 	var limit *budget.LimitError
-	if _, err := metrics.Run(t.Context(), src, req); !errors.As(err, &limit) {
+	if _, err := querytest.RunMetrics(t.Context(), src, req); !errors.As(err, &limit) {
 		t.Errorf("got %v", err)
 	}
 	req.Query, req.Step = "{ } | quantile_over_time(duration, .9) by (span.n)", 1000e9
-	if _, err := metrics.Run(t.Context(), src, req); err != nil {
+	if _, err := querytest.RunMetrics(t.Context(), src, req); err != nil {
 		t.Errorf("sparse histograms: %v", err)
 	}
 }
@@ -347,7 +347,7 @@ func TestFindTrace(t *testing.T) {
 	otlp := scriptSpans(t)
 	for seed := range int64(4) {
 		src := spread(t, rand.New(rand.NewSource(seed)), otlp)
-		got, partial, err := search.FindTrace(t.Context(), src, trace.ID{15: 2})
+		got, partial, err := search.LookUp(t.Context(), src, trace.ID{15: 2})
 		if err != nil || len(partial) > 0 {
 			t.Fatal(err, partial)
 		}
@@ -355,7 +355,7 @@ func TestFindTrace(t *testing.T) {
 		if text := canonical(all); text != "2: 11 12 13 14" {
 			t.Errorf("layout %d: %s", seed, text)
 		}
-		if got, _, err := search.FindTrace(t.Context(), src, trace.ID{15: 99}); err != nil || len(got) > 0 {
+		if got, _, err := search.LookUp(t.Context(), src, trace.ID{15: 99}); err != nil || len(got) > 0 {
 			t.Errorf("a trace that is not there: %d bytes, %v", len(got), err)
 		}
 	}

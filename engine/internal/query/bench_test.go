@@ -75,7 +75,7 @@ func BenchmarkSearch(b *testing.B) {
 		b.Run(q.name, func(b *testing.B) {
 			found := 0
 			for b.Loop() {
-				res, err := search.Run(b.Context(), src, search.Request{Query: q.text, Limit: q.limit, SpansPerSet: 3})
+				res, err := querytest.RunSearch(b.Context(), src, search.Request{Query: q.text, Limit: q.limit, SpansPerSet: 3})
 				if err != nil {
 					b.Fatal(err)
 				}
@@ -96,7 +96,7 @@ func BenchmarkMetrics(b *testing.B) {
 	} {
 		b.Run(q.name, func(b *testing.B) {
 			for b.Loop() {
-				if _, err := metrics.Run(b.Context(), src, metrics.Request{Query: q.text, Start: querytest.Epoch, End: querytest.Epoch + 600e9, Step: 15e9}); err != nil {
+				if _, err := querytest.RunMetrics(b.Context(), src, metrics.Request{Query: q.text, Start: querytest.Epoch, End: querytest.Epoch + 600e9, Step: 15e9}); err != nil {
 					b.Fatal(err)
 				}
 			}

@@ -124,7 +124,7 @@ func TestIntervalsDoNotOverflow(t *testing.T) {
 		{Start: querytest.Epoch, End: querytest.Epoch + hour, Step: 1 << 61}, {Start: 0, End: 1 << 62, Step: 1 << 60},
 	} {
 		r.Query = "{ } | quantile_over_time(duration, .5)"
-		if res, err := metrics.Run(t.Context(), src, r); err != nil || len(res.Functions[0].Series) != 1 {
+		if res, err := querytest.RunMetrics(t.Context(), src, r); err != nil || len(res.Functions[0].Series) != 1 {
 			t.Errorf("%d to %d by %d: %v", r.Start, r.End, r.Step, err)
 		}
 	}

@@ -65,7 +65,7 @@ func ask(ctx context.Context, src []columnar.Source, q string) error {
 		}
 		return err
 	}
-	_, err = metrics.Run(ctx, src, metrics.Request{Query: q, Start: querytest.Epoch, End: querytest.Epoch + 60e9, Step: 1e9})
+	_, err = querytest.RunMetrics(ctx, src, metrics.Request{Query: q, Start: querytest.Epoch, End: querytest.Epoch + 60e9, Step: 1e9})
 	return err
 }
 
@@ -128,20 +128,20 @@ func TestChainsStopWithTheirContext(t *testing.T) {
 
 func TestTracesTakeTheirMemory(t *testing.T) {
 	src := []columnar.Source{memory(t, scriptSpans(t)...)}
-	whole, _, err := search.FindTrace(t.Context(), src, trace.ID{15: 2})
+	whole, _, err := search.LookUp(t.Context(), src, trace.ID{15: 2})
 	if err != nil || len(whole) == 0 {
 		t.Fatal(err)
 	}
 	for _, most := range []int64{int64(len(whole)), 4 * int64(len(whole))} {
 		own := (*budget.Budget)(nil).Query(most, "key")
-		got, _, err := search.FindTrace(budget.NewContext(t.Context(), own), src, trace.ID{15: 2})
+		got, _, err := search.LookUp(budget.NewContext(t.Context(), own), src, trace.ID{15: 2})
 		var limit *budget.LimitError
 		if refused := errors.As(err, &limit); refused != (most == int64(len(whole))) || own.Used() > most || !refused && len(got) != len(whole) {
 			t.Errorf("%d bytes of %d: %v, %d used", most, len(whole), err, own.Used())
 		}
 	}
 	ctx := &ends{Context: t.Context(), left: 1}
-	if _, _, err := search.FindTrace(ctx, src, trace.ID{15: 2}); !errors.Is(err, context.Canceled) {
+	if _, _, err := search.LookUp(ctx, src, trace.ID{15: 2}); !errors.Is(err, context.Canceled) {
 		t.Errorf("canceled: %v", err)
 	}
 }

@@ -84,7 +84,7 @@ var long = []struct {
 func askLong(ctx context.Context, src []columnar.Source, kind, q string) error {
 	switch kind {
 	case "search":
-		_, err := search.Run(ctx, src, search.Request{Query: q, Limit: 100_000, SpansPerSet: 100})
+		_, err := querytest.RunSearch(ctx, src, search.Request{Query: q, Limit: 100_000, SpansPerSet: 100})
 		return err
 	case "values":
 		_, err := tags.Values(ctx, src, tags.ValuesRequest{Tag: q, MaxBytes: 100_000})
@@ -100,7 +100,7 @@ func askLong(ctx context.Context, src []columnar.Source, kind, q string) error {
 	if err != nil {
 		return err
 	}
-	res, err := metrics.Run(ctx, src, metrics.Request{Query: q, Start: querytest.Epoch, End: querytest.Epoch + 600e9, Step: 60e9})
+	res, err := querytest.RunMetrics(ctx, src, metrics.Request{Query: q, Start: querytest.Epoch, End: querytest.Epoch + 600e9, Step: 60e9})
 	if err != nil {
 		return err
 	}

@@ -112,7 +112,7 @@ func TestTheNewestTracesAreTheFirstOfAll(t *testing.T) {
 			"{ } !>> ({ kind = server } | select(name))",
 		}[seed%7]
 		run := func(req search.Request) (lines []string) {
-			found, err := search.Run(t.Context(), sources, req)
+			found, err := querytest.RunSearch(t.Context(), sources, req)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -162,7 +162,7 @@ func TestASearchForTheNewestTracesSkipsOldSegments(t *testing.T) {
 		sources := minutes(t, rand.New(rand.NewSource(1)), false)
 		oldest := &notedSource{Memory: sources[0].(*querytest.Memory)}
 		sources[0] = oldest
-		_, err := search.Run(t.Context(), sources, search.Request{Query: "{ status = error } with (" + hint + ")"})
+		_, err := querytest.RunSearch(t.Context(), sources, search.Request{Query: "{ status = error } with (" + hint + ")"})
 		if err != nil || oldest.read != want {
 			t.Errorf("%s: got a read of the oldest segment: %t, and the error %v; want %t", hint, oldest.read, err, want)
 		}

@@ -10,7 +10,7 @@ import (
 
 // TraceExceeds reports whether the trace has more than limit bytes, or had before it was cut; 0 is no limit.
 func (r *Response) TraceExceeds(limit int) bool {
-	return limit > 0 && (len(r.Trace) > limit || slices.Contains(r.Lacks, search.TraceLimitGap(limit)))
+	return limit > 0 && (len(r.Trace) > limit || slices.Contains(r.Missing, search.TraceLimitGap(limit)))
 }
 
 // CutTrace leaves at most limit bytes of the trace, and adds a gap if that drops spans; 0 is no limit. It keeps the

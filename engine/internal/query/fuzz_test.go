@@ -47,7 +47,7 @@ func FuzzQuery(f *testing.F) {
 			_, _ = answer(t, src, metrics.Request{Query: text, Start: querytest.Epoch, End: querytest.Epoch + 30e9, Step: 10e9})
 			return
 		}
-		res, err := search.Run(t.Context(), src, search.Request{Query: text, Limit: 100})
+		res, err := querytest.RunSearch(t.Context(), src, search.Request{Query: text, Limit: 100})
 		if err != nil {
 			return
 		}
@@ -57,7 +57,7 @@ func FuzzQuery(f *testing.F) {
 		}
 		sum := &search.Result{}
 		for _, ids := range [...]dedup.IDRange{{Last: trace.ID{15: 2}}, {First: trace.ID{15: 3}, Last: trace.ID{0: 1}}} {
-			part, err := search.Run(t.Context(), apart, search.Request{Query: text, Limit: 100, IDs: []dedup.IDRange{ids}})
+			part, err := querytest.RunSearch(t.Context(), apart, search.Request{Query: text, Limit: 100, IDs: []dedup.IDRange{ids}})
 			if err != nil {
 				t.Fatalf("%s: %v", text, err)
 			}

@@ -10,6 +10,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/columnar"
 	"github.com/ringctl/ringctl/engine/internal/query/metrics"
 	"github.com/ringctl/ringctl/engine/internal/query/querytest"
+	"github.com/ringctl/ringctl/engine/internal/support/gap"
 )
 
 // TestMetricsScripts evaluates each query on one segment and on several sources with other encodings.
@@ -53,5 +54,5 @@ func answerText(a *metrics.SeriesSet) string {
 	if len(lines) == 0 {
 		return "nothing"
 	}
-	return strings.Join(append(lines, a.Partial...), "\n")
+	return strings.Join(append(lines, gap.Texts(a.Partial)...), "\n")
 }

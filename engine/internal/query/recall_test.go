@@ -72,7 +72,7 @@ func TestRecalledSearchesAndValues(t *testing.T) {
 }
 
 func searchAndList(t *testing.T, sources []columnar.Source, text string) (out string) {
-	found, err := search.Run(t.Context(), sources, search.Request{Query: text, Limit: 10_000})
+	found, err := querytest.RunSearch(t.Context(), sources, search.Request{Query: text, Limit: 10_000})
 	if err != nil {
 		return err.Error()
 	}

@@ -238,7 +238,7 @@ func TestLimitedSearch(t *testing.T) {
 		sources := spread(t, r, querytest.Random(seed, 60))
 		for range 30 {
 			req := search.Request{Query: querytest.RandomQuery(r), Limit: 10_000}
-			all, err := search.Run(t.Context(), sources, req)
+			all, err := querytest.RunSearch(t.Context(), sources, req)
 			if err != nil {
 				continue
 			}
@@ -247,7 +247,7 @@ func TestLimitedSearch(t *testing.T) {
 				want[fmt.Sprintf("%+v", x)] = true
 			}
 			req.Limit = 1 + r.Intn(12)
-			got, err := search.Run(t.Context(), sources, req)
+			got, err := querytest.RunSearch(t.Context(), sources, req)
 			if err != nil || len(got.Traces) != min(req.Limit, len(all.Traces)) {
 				t.Fatalf("seed %d: %s, limit %d: %d of %d traces, %v", seed, req.Query, req.Limit, len(got.Traces), len(all.Traces), err)
 			}

@@ -17,6 +17,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/query/metrics"
 	"github.com/ringctl/ringctl/engine/internal/query/querytest"
 	"github.com/ringctl/ringctl/engine/internal/query/search"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/internal/spans/traceql"
 	"github.com/ringctl/ringctl/internal/testing/testsize"
@@ -25,7 +26,7 @@ import (
 // TestEveryIDIsInOneShare tests ids at every boundary, of 128 and of 64 bits.
 func TestEveryIDIsInOneShare(t *testing.T) {
 	for n := 1; n < 20; n++ {
-		shares := dedup.DivideIDs(n)
+		shares := dedup.DivideStoredIDs(n, nil)
 		var edges []trace.ID
 		for _, share := range shares {
 			for _, r := range share {
@@ -64,7 +65,7 @@ func TestSharesAddUp(t *testing.T) {
 		text := "{ .a != nil } | by(name) | count() > 0"
 		want := canonical(find(t, sources, search.Request{Query: text, Limit: 1000}))
 		sum := &search.Result{}
-		for _, ids := range dedup.DivideIDs(1 + r.Intn(6)) {
+		for _, ids := range dedup.DivideStoredIDs(1+r.Intn(6), nil) {
 			sum.Merge(find(t, sources, search.Request{Query: text, Limit: 1000, IDs: ids}), 1000, 0)
 		}
 		if got := canonical(sum); got != want || want == "" {
@@ -150,7 +151,7 @@ func TestRecentBlocksOfTwoReplicas(t *testing.T) {
 			}
 			sum := &search.Result{}
 			for i := range 2 {
-				req.RecentBlockTokens = []dedup.TokenRange{{First: uint32(i) << 31, Last: uint32(i)<<31 + 1<<31 - 1}}
+				req.RecentBlockTokens = []ring.TokenRange{{First: uint32(i) << 31, Last: uint32(i)<<31 + 1<<31 - 1}}
 				part, err := searchUnits(t, []columnar.Source{heads[i], dedup.WithUse(blocks[0], dedup.UseRecentBlock), dedup.WithUse(blocks[1], dedup.UseRecentBlock)}, req, rare)
 				if err != nil {
 					t.Fatal(err)
@@ -231,9 +232,9 @@ func TestReplicasCountTheirSpans(t *testing.T) {
 			}
 			sum := plan.Empty()
 			cut := r.Uint32()
-			for i, tokens := range [][]dedup.TokenRange{{{First: 0, Last: cut}}, {{First: cut + 1, Last: math.MaxUint32}}} {
+			for i, tokens := range [][]ring.TokenRange{{{First: 0, Last: cut}}, {{First: cut + 1, Last: math.MaxUint32}}} {
 				if req.RecentBlockTokens = tokens; cut == math.MaxUint32 && i == 1 {
-					req.RecentBlockTokens = []dedup.TokenRange{}
+					req.RecentBlockTokens = []ring.TokenRange{}
 				}
 				if err := sum.Merge(t.Context(), metricsOf(t, req, []columnar.Source{heads[i], dedup.WithUse(blocks[0], dedup.UseRecentBlock), dedup.WithUse(blocks[1], dedup.UseRecentBlock)})); err != nil {
 					t.Fatal(err)

@@ -10,6 +10,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/query/search"
 	"github.com/ringctl/ringctl/engine/internal/query/tags"
 	"github.com/ringctl/ringctl/engine/internal/support/gap"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
@@ -35,14 +36,11 @@ type Request struct {
 	// OwnBlocks lists new blocks of a job, for a request whose merge recognizes copies. A replica evaluates those that
 	// it has on its disk, and the querier only the rest.
 	OwnBlocks []string
-	// Waits tells replicas whether RecentBlocks covers spans that have waited.
-	Waits Waits
 	// Late asks the job for the replicas to set [Response.Late]; nil if no other job reads blocks.
 	Late *LateCheck
 	// Open asks the job for the replicas to set [Response.Open]; nil if no other job can have parts of its traces.
 	Open *OpenCheck
-	// Locate makes a job set [Response.Located] for these ascending traces, instead of evaluating its query. Only
-	// queriers of earlier releases evaluate the query, so it should match nothing.
+	// Locate makes a job set [Response.Located] for these ascending traces, instead of evaluating its query.
 	Locate []trace.ID
 	// WholeTraces requires that every trace is evaluated in one place, with all of its spans.
 	WholeTraces bool
@@ -62,8 +60,6 @@ type Request struct {
 	ViewTime int64
 	// Disk is the disk of the replica in the querier's ring, 0 for unknown. A replica that has returned on another disk
 	// responds as if it knew another ring, because the querier does not know yet that the earlier disk is absent.
-	//
-	// Not for use outside this module.
 	Disk uint64
 	// Placement has the other settings by which the querier has chosen the replica; nil for unknown.
 	Placement *Placement
@@ -72,12 +68,11 @@ type Request struct {
 	// Split is set for a live-store that may share traces with other partitions.
 	Split *Split
 	// MaxTraceBytes allows a lookup to leave out spans of a larger trace; 0 is no limit. The response may still be
-	// larger, as those of earlier releases are, until [Response.CutTrace] is called.
+	// larger until [Response.CutTrace] is called.
 	MaxTraceBytes int
 }
 
-// OtherView is the text of a gap with the code [gap.OtherView]. Older nodes know that gap only by this text, so it
-// must not change.
+// OtherView is the text of a gap with the code [gap.OtherView].
 const OtherView = "the querier and the replica do not know the same ring yet"
 
 // TimeRange returns the time that the request covers, in Unix nanoseconds. An end of 0 is open.
@@ -101,7 +96,7 @@ func (q *Request) CountOnce() bool { return q.Metrics != nil || q.WholeTraces }
 
 // WithTokens returns the request for a replica that counts the traces with some tokens; nil means all. It counts those of
 // recent blocks by other tokens unless recentBlocks is nil, see [dedup.Options].
-func (q *Request) WithTokens(tokens, recentBlocks []dedup.TokenRange) *Request {
+func (q *Request) WithTokens(tokens, recentBlocks []ring.TokenRange) *Request {
 	part := *q
 	if q.Metrics != nil {
 		m := *q.Metrics
@@ -118,7 +113,7 @@ func (q *Request) WithTokens(tokens, recentBlocks []dedup.TokenRange) *Request {
 }
 
 // Tokens returns the tokens of the traces that a request covers, and those for recent blocks, see [Request.WithTokens].
-func (q *Request) Tokens() (tokens, recentBlocks []dedup.TokenRange) {
+func (q *Request) Tokens() (tokens, recentBlocks []ring.TokenRange) {
 	switch {
 	case q.Metrics != nil:
 		return q.Metrics.Tokens, q.Metrics.RecentBlockTokens
@@ -191,15 +186,12 @@ type Response struct {
 	Metrics   *metrics.Result
 	Tags      *tags.Result
 	TagValues *tags.ValuesResult
-	Missing   []string  // what could not be queried, and why
-	Lacks     []gap.Gap // the gaps that Missing describes
+	Missing   []gap.Gap // what could not be queried, and why
 	// Incomplete tells which recent spans a replica lacks. A request with Confirm has no result then.
-	Incomplete string
-	// IncompleteCode is the code of Incomplete; see [Response.Unconfirmed].
-	IncompleteCode gap.Code
+	Incomplete gap.Gap
 	// Declined has the tokens whose spans the replica would have to copy first, if that is why it is Incomplete. It can
 	// answer for its other tokens. It is only set for a request with MayDecline.
-	Declined []dedup.TokenRange
+	Declined []ring.TokenRange
 	// Split answers [Request.Split]. It is nil if the replica runs a release that ignores it.
 	Split *SplitReport
 	// Holds says that the replica has recent spans of the tenant, whether they match or not.
@@ -238,7 +230,7 @@ func (q *Request) EmptyResponse() *Response {
 
 // Merge adds part to sum. Copies of spans count once in traces, and in searches with [search.Request.SpanKeys].
 func (q *Request) Merge(ctx context.Context, sum, part *Response) error {
-	sum.AddGaps(gap.Match(part.Missing, part.Lacks)...)
+	sum.AddGaps(part.Missing...)
 	if len(part.Late) > 0 {
 		sum.Late = MergeTimes(sum.Late, part.Late)
 	}

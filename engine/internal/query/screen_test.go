@@ -41,7 +41,7 @@ func TestConditionsOnSplitTracesAgainstReference(t *testing.T) {
 		r, otlp := rand.New(rand.NewSource(seed)), querytest.Random(seed, 15)
 		sources := spread(t, r, otlp)
 		reference, err := querytest.NewReference(otlp)
-		all, failed := search.Run(t.Context(), sources, search.Request{Query: "{ }"})
+		all, failed := querytest.RunSearch(t.Context(), sources, search.Request{Query: "{ }"})
 		if err != nil || failed != nil {
 			t.Fatal(err, failed)
 		}
@@ -67,7 +67,7 @@ func TestMetricsThatTestTheRootAgainstReference(t *testing.T) {
 		otlp := querytest.Random(seed, 15)
 		sources := spread(t, rand.New(rand.NewSource(seed)), otlp)
 		reference, err := querytest.NewReference(otlp)
-		all, failed := search.Run(t.Context(), sources, search.Request{Query: "{ }"})
+		all, failed := querytest.RunSearch(t.Context(), sources, search.Request{Query: "{ }"})
 		if err != nil || failed != nil {
 			t.Fatal(err, failed)
 		}

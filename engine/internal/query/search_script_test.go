@@ -54,7 +54,7 @@ func TestSearchScripts(t *testing.T) {
 	runScripts(t, "testdata/search/*.txt", func(t *testing.T, q string) string {
 		answer := ""
 		for i, sources := range layouts {
-			res, err := search.Run(context.Background(), sources, search.Request{Query: q, Limit: 100})
+			res, err := querytest.RunSearch(context.Background(), sources, search.Request{Query: q, Limit: 100})
 			if err != nil {
 				return "error: " + err.Error()
 			}
@@ -92,7 +92,7 @@ func TestShownScripts(t *testing.T) {
 	runScripts(t, "testdata/results/*.txt", func(t *testing.T, q string) string {
 		text := ""
 		for i, sources := range layouts {
-			res, err := search.Run(context.Background(), sources, search.Request{Query: q, SpansPerSet: 2})
+			res, err := querytest.RunSearch(context.Background(), sources, search.Request{Query: q, SpansPerSet: 2})
 			if err != nil {
 				return "error: " + err.Error()
 			}

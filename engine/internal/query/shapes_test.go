@@ -158,7 +158,7 @@ func request(text string, moved time.Duration) metrics.Request {
 
 // search compares a search with the reference, and returns the number of traces.
 func (c *checker) search(t *testing.T, sources []columnar.Source, text string) int {
-	result := must(search.Run(t.Context(), sources, search.Request{Query: text, Limit: 10_000}))
+	result := must(querytest.RunSearch(t.Context(), sources, search.Request{Query: text, Limit: 10_000}))
 	var lines []string
 	for _, found := range result.Traces {
 		for _, set := range found.Sets {
@@ -195,7 +195,7 @@ func (c *checker) lookUp(t *testing.T, sources []columnar.Source) int {
 // count compares a metrics query with the reference, and returns the sum of its samples.
 func (c *checker) count(t *testing.T, sources []columnar.Source, text string) (sum int) {
 	req := request(text, 0)
-	plan, result := must(metrics.Prepare(req)), must(metrics.Run(t.Context(), sources, req))
+	plan, result := must(metrics.Prepare(req)), must(querytest.RunMetrics(t.Context(), sources, req))
 	got := map[string][]float64{}
 	for _, s := range querytest.Series(t, plan, result) {
 		var labels []string

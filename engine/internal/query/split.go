@@ -1,7 +1,7 @@
 package query
 
 import (
-	"github.com/ringctl/ringctl/engine/internal/query/dedup"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
@@ -14,7 +14,7 @@ import (
 // there in three steps, and stops after the first if no live-store has a stray.
 type Split struct {
 	Step  SplitStep
-	Share []dedup.TokenRange // the tokens of the partition, ascending
+	Share []ring.TokenRange // the tokens of the partition, ascending
 	// Hosted lists the strays that this live-store evaluates, and Ceded the traces of which it may have spans but
 	// that another one hosts. Both are ascending.
 	Hosted, Ceded []trace.ID

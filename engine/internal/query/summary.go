@@ -8,8 +8,6 @@ import (
 )
 
 // SummaryNeeds returns what the request asks of summaries, or nil if they cannot answer it.
-//
-// Not for use outside this module.
 func (q *Request) SummaryNeeds(ctx context.Context) *summary.Needs {
 	switch {
 	case q.TagValues != nil:

@@ -40,8 +40,6 @@ func (c *Cluster) noteRefused(refused []error) {
 
 // CheckClock returns an error while this node refuses the entries of more than half of the living instances for their
 // dates. A minority with a clock that is ahead is left to fail by itself.
-//
-// Not for use outside this module.
 func (c *Cluster) CheckClock() error {
 	latest := time.Now().Add(c.cfg.MaxHeartbeatAhead)
 	c.mu.Lock()

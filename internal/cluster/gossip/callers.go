@@ -15,8 +15,6 @@ import (
 const maxNamedMarks = 4
 
 // NameInCalls returns the text by which [Cluster.AdmitCall] recognizes a node of this cluster.
-//
-// Not for use outside this module.
 func (c *Cluster) NameInCalls() string {
 	if c.kin == nil {
 		return " " + c.cfg.ClusterLabel
@@ -27,8 +25,6 @@ func (c *Cluster) NameInCalls() string {
 }
 
 // AdmitCall returns an error if the result of a caller's [Cluster.NameInCalls] belongs to another cluster.
-//
-// Not for use outside this module.
 func (c *Cluster) AdmitCall(ctx context.Context, name string) error {
 	marks, label, _ := strings.Cut(name, " ")
 	if cfg := &c.cfg; !cfg.ClusterLabelVerificationDisabled && label != cfg.ClusterLabel &&

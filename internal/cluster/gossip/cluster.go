@@ -346,7 +346,7 @@ func (c *Cluster) broadcast(change *Change, own, quiet bool) {
 			c.log.Error("gossip: encode change", "key", change.Key, "err", err)
 			continue
 		}
-		c.queue.putWithShort(part.id, b, shorten(change, part.id.entry), own, change.Heartbeats)
+		c.queue.put(part.id, b, shorten(change, part.id.entry), own, change.Heartbeats)
 		if own {
 			c.record(c.sent, part.pair, change)
 		}

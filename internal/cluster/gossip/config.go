@@ -90,8 +90,6 @@ type Config struct {
 	// Network replaces the TCP connections of the operating system. Nil: it does not.
 	Network Network `yaml:"-"`
 	// Meter counts the bytes of gossip, and has the zone for the [Meta] of the node. It may be nil.
-	//
-	// Not for use outside this module.
 	Meter *traffic.Meter `yaml:"-"`
 }
 

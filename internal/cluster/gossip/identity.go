@@ -42,7 +42,7 @@ var errOtherCluster = errors.New("it belongs to a cluster with another bucket")
 // exchange has the marks of the sender's members, and the receiver refuses both unless it knows one of these marks.
 // It knows those of its storage, and those of all nodes that have been its members.
 //
-// Messages without a mark are accepted: they come from older releases, from dskit, or from ringctl.
+// Messages without a mark are accepted: they come from dskit or from ringctl.
 type kin struct {
 	Identity
 	own string

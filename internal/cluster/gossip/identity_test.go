@@ -13,7 +13,7 @@ import (
 )
 
 // identityCases are steps that start or kill nodes, and the entries that each running node has in the end. A step is
-// "kill NAME", "wait", or "NAME ADDRESS STORAGE SEED...". Storage in capitals is shared; "-" is an older release.
+// "kill NAME", "wait", or "NAME ADDRESS STORAGE SEED...". Storage in capitals is shared; "-" has no mark.
 var identityCases = map[string]struct {
 	steps []string
 	want  string
@@ -39,7 +39,7 @@ var identityCases = map[string]struct {
 	"a node without the bucket joins, and is the seed of others": {
 		[]string{"a 1 x 1", "b 2 X 1", "c 3 X 1", "p 4 Y 1"},
 		"a:abc b:abc c:abc p:p"},
-	"older releases join in both directions": {
+	"nodes without a mark join in both directions": {
 		[]string{"a 1 - 1", "b 2 X 1", "c 3 - 2", "d 4 X 3"},
 		"a:abcd b:abcd c:abcd d:abcd"},
 	"nodes have found a new bucket at the same moment": {

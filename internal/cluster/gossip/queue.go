@@ -73,12 +73,10 @@ func newQueue(delay time.Duration) *queue {
 	}
 }
 
-// put queues a message about an entry in place of an older one. A forwarded change that replaces a local one keeps
-// its priority, and a heartbeat that replaces another change is sent as soon, because it contains that change.
-func (q *queue) put(id entryID, msg []byte, own, beat bool) { q.putWithShort(id, msg, nil, own, beat) }
-
-// putWithShort is put for a message that may have a short form.
-func (q *queue) putWithShort(id entryID, msg, short []byte, own, beat bool) {
+// put queues a message about an entry in place of an older one. short is its short form, or nil. A forwarded change
+// that replaces a local one keeps its priority, and a heartbeat that replaces another change is sent as soon, because
+// it contains that change.
+func (q *queue) put(id entryID, msg, short []byte, own, beat bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	delete(q.resting, id)

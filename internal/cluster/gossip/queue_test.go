@@ -13,8 +13,8 @@ func id(n int) entryID { return entryID{"k", fmt.Sprint(n)} }
 
 func TestQueueOwnChangesGoFirst(t *testing.T) {
 	q := newQueue(0)
-	q.put(id(1), []byte("forwarded"), false, false)
-	q.put(id(2), []byte("own"), true, false)
+	q.put(id(1), []byte("forwarded"), nil, false, false)
+	q.put(id(2), []byte("own"), nil, true, false)
 	for n, want := range []string{"own", "own", "forwarded", "forwarded", ""} {
 		got := bytes.Join(q.take(2, 12, 2), nil)
 		if string(got) != want {
@@ -28,9 +28,9 @@ func TestQueueOwnChangesGoFirst(t *testing.T) {
 
 func TestQueueNewerReplacesOlder(t *testing.T) {
 	q := newQueue(0)
-	q.put(id(1), []byte("old"), true, false)
+	q.put(id(1), []byte("old"), nil, true, false)
 	q.take(2, 100, 4)
-	q.put(id(1), []byte("new"), false, false)
+	q.put(id(1), []byte("new"), nil, false, false)
 	msgs := q.take(2, 100, 4)
 	if len(msgs) != 1 || string(msgs[0]) != "new" {
 		t.Errorf("got %q", msgs)
@@ -50,7 +50,7 @@ func TestQueueLosesNothing(t *testing.T) {
 	for step := range 20000 {
 		if rng.IntN(3) == 0 {
 			i, msg := id(rng.IntN(50)), fmt.Sprintf("%d-%s", step, bytes.Repeat([]byte("x"), rng.IntN(40)))
-			q.put(i, []byte(msg), rng.IntN(2) == 0, false)
+			q.put(i, []byte(msg), nil, rng.IntN(2) == 0, false)
 			latest[i], sent[i] = msg, 0
 		}
 		limit := rng.IntN(200)
@@ -90,9 +90,9 @@ func TestQueueLosesNothing(t *testing.T) {
 // to 16 bits, and not more messages than its count byte can represent.
 func TestQueueKeepsPacketsReadable(t *testing.T) {
 	q := newQueue(0)
-	q.put(id(-1), bytes.Repeat([]byte("L"), 70000), true, false)
+	q.put(id(-1), bytes.Repeat([]byte("L"), 70000), nil, true, false)
 	for i := range 1000 {
-		q.put(id(i), []byte("small"), i%2 == 0, false)
+		q.put(id(i), []byte("small"), nil, i%2 == 0, false)
 	}
 	msgs := q.take(3, 1<<20, 1)
 	if len(msgs) != maxPerCall {
@@ -115,10 +115,10 @@ func BenchmarkQueue(b *testing.B) {
 	q := newQueue(0)
 	msg := bytes.Repeat([]byte("x"), 2600)
 	for i := range 1000 {
-		q.put(id(i), msg, i == 0, false)
+		q.put(id(i), msg, nil, i == 0, false)
 	}
 	for n := 0; b.Loop(); n++ {
-		q.put(id(n%1000), msg, n%1000 == 0, false)
+		q.put(id(n%1000), msg, nil, n%1000 == 0, false)
 		q.take(3, packetSize, 16)
 	}
 }
@@ -137,7 +137,7 @@ func TestHeartbeatsWait(t *testing.T) {
 		}
 		sent := 0
 		for range 50 { // rounds in 10 seconds
-			q.put(id(1), []byte("beat"), true, true)
+			q.put(id(1), []byte("beat"), nil, true, true)
 			sent += packets()
 			time.Sleep(200 * time.Millisecond)
 		}
@@ -146,8 +146,8 @@ func TestHeartbeatsWait(t *testing.T) {
 		}
 		packets()
 		time.Sleep(200 * time.Millisecond)
-		q.put(id(1), []byte("leaving"), true, false)
-		q.put(id(1), []byte("leaving, with a newer heartbeat"), true, true)
+		q.put(id(1), []byte("leaving"), nil, true, false)
+		q.put(id(1), []byte("leaving, with a newer heartbeat"), nil, true, true)
 		if n := packets(); n != 3 {
 			t.Errorf("%d packets at once after a change, want 3", n)
 		}
@@ -158,7 +158,7 @@ func TestHeartbeatsDoNotKeepAChangeUrgentForever(t *testing.T) {
 	const times, packetsPerHeartbeat = 12, 5
 	q, id := newQueue(0), entryID{"ring", "a"}
 	q.mayShorten.Store(true)
-	q.put(id, []byte("W"), false, false)
+	q.put(id, []byte("W"), nil, false, false)
 	got := ""
 	for range 4 {
 		for range packetsPerHeartbeat {
@@ -167,7 +167,7 @@ func TestHeartbeatsDoNotKeepAChangeUrgentForever(t *testing.T) {
 			}
 		}
 		got += " "
-		q.putWithShort(id, []byte("W"), []byte("s"), false, true)
+		q.put(id, []byte("W"), []byte("s"), false, true)
 	}
 	if want := "WWWWW WWWWW WW Wssss "; got != want {
 		t.Errorf("whole and short messages between heartbeats: got %q, want %q", got, want)

@@ -14,8 +14,6 @@ import (
 // and tries them after its seeds.
 
 // Memory keeps the addresses of some members for the next process of a node.
-//
-// Not for use outside this module.
 type Memory interface {
 	LoadMembers() []string
 	SaveMembers(addrs []string)

@@ -10,8 +10,7 @@ import (
 // new time, and a hash of the rest. A receiver whose entry has this hash rebuilds the whole heartbeat, and merges that
 // as usual. Any other receiver has missed a change; it ignores the short heartbeat and soon gets a whole one.
 //
-// Short heartbeats are sent only while every member has announced that it reads them, which Tempo and earlier releases
-// do not.
+// Short heartbeats are sent only while every member has announced that it reads them, which Tempo does not.
 
 const (
 	// shortCodec names the value of a short heartbeat: time and hash in 8 bytes each, big-endian, then the entry's name.

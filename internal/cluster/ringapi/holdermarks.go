@@ -42,7 +42,7 @@ func HolderMarks(h *Holder) map[uint64]uint64 {
 	return marks
 }
 
-// DiskOf returns the disk that an instance publishes. It is "" for an instance of an earlier release.
+// DiskOf returns the disk that an instance publishes. It is "" for an instance that publishes none.
 func DiskOf(i *ring.Instance) string {
 	if disk := i.Versions[ring.MarkDisk]; disk != 0 {
 		return fmt.Sprintf("%012x", disk)

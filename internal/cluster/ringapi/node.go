@@ -13,7 +13,7 @@ type Node struct {
 	// Instances are its IDs in the rings, Roles its targets.
 	Instances []string `json:"instances"`
 	Roles     []string `json:"roles"`
-	// Now is the time by its clock. Earlier versions do not report it.
+	// Now is the time by its clock.
 	Now time.Time `json:"now,omitzero"`
 	// NotReady is the reason why it serves no requests; "" if it is ready.
 	NotReady string `json:"notReady,omitempty"`
@@ -61,11 +61,11 @@ type Node struct {
 	Admission *Admission `json:"admission,omitempty"`
 	// Arrivals is set while writes arrive at its receivers.
 	Arrivals *Arrivals `json:"arrivals,omitempty"`
-	// Progress has an entry for each kind of background work that the process does. Earlier versions have none.
+	// Progress has an entry for each kind of background work that the process does.
 	Progress []Progress `json:"progress,omitempty"`
 	// Queries is set while queries of its query-frontend fail.
 	Queries *Outcomes `json:"queries,omitempty"`
-	// Checks has an entry for its distributor and for its query-frontend. Earlier versions have none.
+	// Checks has an entry for its distributor and for its query-frontend.
 	Checks []Check `json:"checks,omitempty"`
 	// Unreached are those of [NodeRequest].Ping that have not responded to it.
 	Unreached []string `json:"unreached,omitempty"`

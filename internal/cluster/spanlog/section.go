@@ -83,7 +83,7 @@ func (s *Section) elapsed(t time.Time) time.Duration { return t.Sub(s.Began).Abs
 // BlockID returns the ID of the block with the section's spans of a tenant: a UUID of version 7 whose random part is
 // derived from partition and offset. It is final once all records of the section were read.
 //
-// A crowded section has other IDs, because a process with another setting or of an earlier release ends it elsewhere.
+// A crowded section has other IDs, because a process with another setting ends it elsewhere.
 // With equal IDs, a live-store would leave out spans that the block does not have.
 func (s Section) BlockID(tenantID string) string {
 	name := binary.BigEndian.AppendUint32(append([]byte("ringctl span log\x00"), tenantID...), uint32(s.Partition))

@@ -22,11 +22,8 @@ func (a *API) stored(r *http.Request, c caller) (any, error) {
 	s := traceapi.Stored{Pins: len(marks.Pins), MaxSearch: int64(a.MaxSearch(c.tenant) / time.Second)}
 	var times []int64
 	for _, i := range a.inspect(r.Context(), a.Replicas.All(), &peerpb.InspectRequest{Tenant: c.tenant, ListTimes: true}) {
-		switch {
-		case i.err != nil:
+		if i.err != nil {
 			s.Missing = append(s.Missing, i.failure())
-		case !i.response.GetTimesListed():
-			s.Missing = append(s.Missing, i.String()+" runs an earlier release")
 		}
 		times = append(times, i.response.GetTimes()...)
 	}

@@ -130,7 +130,7 @@ func (e *Engine) open(ctx context.Context) error {
 	identity := func() error { e.readIdentity(ctx); return nil }
 	steps := []func() error{e.openServers, e.checkMachine, pod, storage, identity, e.openRings, e.openSpanLog,
 		e.openRegister, e.openIngester, e.openLiveStore, e.openBuilder, e.openQuerier, e.openFrontend, e.openWorker,
-		e.openGenerator, e.openDistributor, e.openChecks, e.awaitAcceptance, e.openRisks, e.openPages}
+		e.openGenerator, e.openDistributor, e.openChecks, e.awaitAcceptance, e.openRisks, e.checkReleases, e.openPages}
 	for _, step := range steps {
 		if err := ctx.Err(); err != nil {
 			return err
@@ -256,17 +256,17 @@ func (e *Engine) openRings() (err error) {
 	e.services = append(e.services, e.rings.services...)
 	e.rings.services = nil
 	e.closers = append(e.closers, e.rings.close)
-	e.peers = peer.NewClient(e.nodeTLS.Dialing)
+	calls := peer.Config{
+		Instance: e.cfg.Instance.ID, TLS: e.nodeTLS.Dialing, Dial: e.dialer(), Compression: e.callCompression(),
+		Meter: meter, Memory: e.memory,
+	}
 	if l := e.cfg.Server.GRPCTLS; l != nil && l.ComponentNames != "" {
-		e.peers.CallQueriersWith(e.nodeTLS.DialingQueriers)
+		calls.QuerierTLS = e.nodeTLS.DialingQueriers
 	}
 	if e.rings.cluster != nil && onlyGossips(&e.cfg) {
-		e.peers.SetCluster(e.rings.cluster)
+		calls.Cluster = e.rings.cluster
 	}
-	e.peers.DialWith(e.dialer())
-	e.peers.Bound(e.memory)
-	e.peers.SetCompression(e.callCompression())
-	e.peers.SetMeter(meter)
+	e.peers = peer.NewClient(calls)
 	e.closers = append(e.closers, e.peers.Stop)
 	e.services = append(e.services, service{"idle connections", e.closeIdle})
 	return nil
@@ -336,12 +336,14 @@ func (e *Engine) openPages() error {
 	}
 	e.statusRoutes()
 	e.serveNode()
-	var jobs peer.Querier
+	own := peer.Components{Addr: e.rings.addr, Replicas: e.components}
 	if e.querier != nil {
-		jobs = e.querier
+		own.Querier = e.querier
 	}
-	e.peers.SetInstance(e.cfg.Instance.ID)
-	e.peers.Serve(e.rings.addr, e.components, jobs)
+	if e.generator != nil {
+		own.Generator = e.generator
+	}
+	e.peers.Serve(own)
 	signs := &signposts{Engine: e}
 	nodes := newGRPCServer(e.nodeTLS, e.tokens, e.peers, e.frontend, grpc.UnknownServiceHandler(signs.unknownMethod))
 	healthpb.RegisterHealthServer(nodes, healthServer{health.NewServer(), e.witnesses, &e.ready})

@@ -6,7 +6,6 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/app/config"
 	"github.com/ringctl/ringctl/engine/internal/node/membership"
-	"github.com/ringctl/ringctl/engine/internal/node/peer"
 	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/engine/internal/read/querier"
 	"github.com/ringctl/ringctl/engine/internal/support/gap"
@@ -66,12 +65,6 @@ func (p informedPlanner) Plan(q *query.Request, excluded querier.Excluded) queri
 		if err := c.CheckClock(); err != nil {
 			plan.AddGaps(gap.FromError(gap.Unreachable, "recent spans of other nodes", err))
 		}
-	}
-	if r := p.engine.replicas[peer.RoleIngester]; r != nil && p.engine.joinsOthers() && r.MissesPeers() &&
-		!at.InPartitions && !p.engine.register.KnowsOthers() {
-		plan.AddGaps(gap.New(gap.Unreachable, "recent spans of ring ingester: this ingester was one of several before "+
-			"its restart, and has found none of the others through memberlist.join_members"))
-		plan.Settling = true // they may be starting too
 	}
 	return plan
 }

@@ -60,7 +60,6 @@ func (e *Engine) openGenerator() error {
 		return e.generator.Run(ctx, spans)
 	}})
 	e.takeRingServices()
-	e.peers.ServeGenerator(e.generator)
 	e.mux.Handle("GET "+generatedPath, e.generator)
 	return nil
 }

@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/app/config"
-	"github.com/ringctl/ringctl/engine/internal/query"
 )
 
 // Queries rely on bounds of the time that a span takes to reach a block. These follow from several settings.
@@ -37,14 +36,13 @@ func recentFor(c *config.Config) time.Duration {
 }
 
 // settledAfter returns how long a compaction window must be quiet before its blocks are settled: until no query takes
-// them for recent blocks. Replicas then cannot read their own copies instead, and a query-frontend of an earlier
-// release does not know that they must not.
+// them for recent blocks. Until then, replicas may read their own copies instead.
 func settledAfter(c *config.Config) time.Duration {
 	if after := c.Worker.Compaction.RemoveCopiesAfter; after > 0 {
 		return after
 	}
 	const clockSkew = time.Minute
-	return recentFor(c) + query.MaxWait + clockSkew
+	return recentFor(c) + clockSkew
 }
 
 // mergedAgainAfter returns how long large merged blocks wait for their next merge, see [compactor.Config]. A single

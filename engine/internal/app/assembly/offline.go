@@ -64,9 +64,7 @@ func DialNodes(ctx context.Context, cfg *config.Config, log *slog.Logger) (_ *pe
 	if err != nil {
 		return nil, err
 	}
-	nodes := peer.NewClient(certs.Dialing)
-	nodes.DialWith(e.dialer())
-	return nodes, nil
+	return peer.NewClient(peer.Config{TLS: certs.Dialing, Dial: e.dialer()}), nil
 }
 
 // NotedRules is [TenantRules] for a bucket that has noted a retention. A backup must not fail for an overrides file

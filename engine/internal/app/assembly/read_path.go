@@ -36,7 +36,7 @@ func (b catalogBlocks) Open(ctx context.Context, tenantID, id string) (columnar.
 	return b.OpenSource(ctx, tenantID, id)
 }
 
-// OpenWithoutFields implements executor.FieldlessOpener.
+// OpenWithoutFields implements executor.Blocks.
 func (b catalogBlocks) OpenWithoutFields(ctx context.Context, tenantID, id string) (columnar.Source, error) {
 	if own := b.own(tenantID, id); own != nil {
 		return own, nil
@@ -44,7 +44,7 @@ func (b catalogBlocks) OpenWithoutFields(ctx context.Context, tenantID, id strin
 	return b.Catalog.OpenWithoutFields(ctx, tenantID, id)
 }
 
-// OpenTrace implements executor.TraceOpener.
+// OpenTrace implements executor.Blocks.
 func (b catalogBlocks) OpenTrace(ctx context.Context, tenantID, id string, t trace.ID) (columnar.Source, error) {
 	if own := b.own(tenantID, id); own != nil {
 		return own, nil
@@ -113,7 +113,7 @@ func (e *Engine) localSources(role peer.Role, q *query.Request) ([]columnar.Sour
 	if r == nil || role == peer.RoleLiveStore && e.writePath(q.Tenant) == config.PathKafka { // which reads the span log before it answers
 		return nil, false
 	}
-	if r.Lost() != nil || r.WaitGaps(q) != nil || r.LacksDepartedSpans() { // the replica marks its response
+	if r.Lost() != nil { // the replica marks its response
 		return nil, false
 	}
 	return r.Sources(q), true

@@ -156,7 +156,6 @@ func (e *Engine) newReplica(name string, role peer.Role, c config.RecentConfig, 
 		ID: e.cfg.Instance.ID, Role: role, Placement: placement, BlocksAfter: untilListed(&e.cfg, untilCut(c)),
 		FlushOnShutdown: c.FlushOnShutdown, Threads: e.shares.Threads, Admit: e.admitTenant,
 		Now: time.Now, View: view, ViewTime: viewTime, Follower: follower, Overrides: e.replicaOverrides(role),
-		ListedAfter: e.visibleAfter(),
 	}, store, e.blocks(), e.peers, e.log.With("component", name), e.componentMetrics(name))
 }
 

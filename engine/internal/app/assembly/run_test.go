@@ -74,7 +74,7 @@ func TestServersStopBeforeTheyBegin(t *testing.T) {
 				return newHTTPService("http server", l, http.NotFoundHandler(), slog.New(slog.DiscardHandler))
 			},
 			func(l net.Listener) service {
-				return newGRPCService(l, newGRPCServer(nil, nil, peer.NewClient(nil), nil))
+				return newGRPCService(l, newGRPCServer(nil, nil, peer.NewClient(peer.Config{}), nil))
 			},
 		} {
 			l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -126,7 +126,7 @@ func TestServersStopInTime(t *testing.T) {
 			return newHTTPService("http server", l, ends, slog.New(slog.DiscardHandler))
 		},
 		func(l net.Listener) service {
-			return newGRPCService(l, newGRPCServer(nil, nil, peer.NewClient(nil), nil))
+			return newGRPCService(l, newGRPCServer(nil, nil, peer.NewClient(peer.Config{}), nil))
 		},
 	} {
 		synctest.Test(t, func(t *testing.T) {

@@ -22,7 +22,7 @@ func (e *Engine) openMarks(poll bool) {
 	}
 }
 
-// Deleted implements executor.DeletionSource.
+// Deleted implements executor.Blocks.
 func (b catalogBlocks) Deleted(ctx context.Context, tenantID, version string) (func(source string) []trace.ID, error) {
 	marks, err := b.marks.AtLeast(ctx, tenantID, version)
 	if err != nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/app/memory"
 	"github.com/ringctl/ringctl/engine/internal/generator/forwarder"
 	"github.com/ringctl/ringctl/engine/internal/node/peer"
+	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/engine/internal/write/distributor"
 	"github.com/ringctl/ringctl/engine/internal/write/forwarders"
 	"github.com/ringctl/ringctl/engine/internal/write/receiver"
@@ -25,12 +26,15 @@ import (
 type pusher struct{ peers *peer.Client }
 
 // Push implements distributor.Pusher.
-func (p pusher) Push(ctx context.Context, path distributor.Path, to *ring.Instance, tenantID string, otlp []byte, received time.Time) error {
+func (p pusher) Push(
+	ctx context.Context, path distributor.Path, to *ring.Instance, tenantID string, otlp []byte, received time.Time,
+	by *query.Placement,
+) error {
 	role := peer.RoleIngester
 	if path == distributor.Partitions {
 		role = peer.RoleLiveStore
 	}
-	return p.peers.Push(peer.To(ctx, to.ID), to.Addr, role, tenantID, otlp, received)
+	return p.peers.Push(peer.To(ctx, to.ID), to.Addr, role, tenantID, otlp, received, by)
 }
 
 // Local implements distributor.Pusher.

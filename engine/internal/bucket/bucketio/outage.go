@@ -2,14 +2,17 @@ package bucketio
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/internal/support/clock"
 )
+
+// ErrNotResponding is wrapped by errors of reads that a store did not answer in time.
+var ErrNotResponding = errors.New("object storage does not respond")
 
 const (
 	// probeInterval is the time between two checks of the store.
@@ -49,13 +52,13 @@ func (o *outages) close() {
 	o.running.Wait()
 }
 
-// begin registers a read. Its context ends with [bucket.ErrNotResponding] during an outage.
+// begin registers a read. Its context ends with [ErrNotResponding] during an outage.
 func (o *outages) begin(ctx context.Context) (_ context.Context, end func()) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if o.down {
-		cancel(bucket.ErrNotResponding)
+		cancel(ErrNotResponding)
 	}
 	o.waiting[ctx] = cancel
 	return ctx, func() {
@@ -109,7 +112,7 @@ func (o *outages) setDown(down bool) {
 	}
 	o.log.Warn("object storage does not respond; reads fail until it does", "reads", len(o.waiting))
 	for _, cancel := range o.waiting {
-		cancel(bucket.ErrNotResponding)
+		cancel(ErrNotResponding)
 	}
 }
 

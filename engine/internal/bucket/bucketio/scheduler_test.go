@@ -198,8 +198,8 @@ func TestOutage(t *testing.T) {
 					return healthy
 				})
 				for _, want := range []time.Duration{downAfter, 0} {
-					if took, _, err := query(t, s, "a", 1); took != want || !errors.Is(err, bucket.ErrNotResponding) {
-						t.Errorf("error %v after %s, want %v after %s", err, took, bucket.ErrNotResponding, want)
+					if took, _, err := query(t, s, "a", 1); took != want || !errors.Is(err, ErrNotResponding) {
+						t.Errorf("error %v after %s, want %v after %s", err, took, ErrNotResponding, want)
 					}
 				}
 				<-time.After(time.Until(end) + time.Second)

@@ -8,7 +8,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/bucket"
 )
 
-// LifecycleRules returns the rules that delete current objects by their age. Not for use outside this module.
+// LifecycleRules returns the rules that delete current objects by their age.
 func LifecycleRules(ctx context.Context, c Config) ([]bucket.LifecycleRule, error) {
 	a, err := newAPI(ctx, &c)
 	if err != nil {

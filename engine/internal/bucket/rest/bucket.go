@@ -174,14 +174,13 @@ func (b *Bucket) readRange(ctx context.Context, name string, p []byte, off int64
 		return 0, false, err
 	}
 	defer resp.Body.Close()
-	bucket.ReportProgress(ctx)
 	switch {
 	case resp.StatusCode == http.StatusRequestedRangeNotSatisfiable:
 		return 0, true, nil
 	case resp.StatusCode != http.StatusPartialContent && resp.ContentLength != 0: // an empty object has no ranges
 		return 0, false, fmt.Errorf("the server ignores ranges: status %d", resp.StatusCode)
 	}
-	n, err = io.ReadFull(bucket.ProgressReader(ctx, resp.Body), p)
+	n, err = io.ReadFull(resp.Body, p)
 	return n, resp.ContentLength >= 0 && int64(n) >= resp.ContentLength, err
 }
 

@@ -11,7 +11,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/bucket"
 )
 
-// LifecycleRules returns the rules that apply to objects with the configured tags. Not for use outside this module.
+// LifecycleRules returns the rules that apply to objects with the configured tags.
 func LifecycleRules(ctx context.Context, c Config) ([]bucket.LifecycleRule, error) {
 	b, err := Open(ctx, c)
 	if err != nil {

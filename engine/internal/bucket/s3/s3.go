@@ -223,8 +223,7 @@ func (b *Bucket) readRange(ctx context.Context, name string, p []byte, off int64
 		return 0, b.wrapError(ctx, "read", name, err)
 	}
 	defer body.Close()
-	bucket.ReportProgress(ctx)
-	n, err := io.ReadFull(bucket.ProgressReader(ctx, body), p)
+	n, err := io.ReadFull(body, p)
 	switch {
 	case err == nil:
 		return n, nil

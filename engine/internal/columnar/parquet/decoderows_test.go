@@ -37,12 +37,6 @@ func formatValues(v *Values, first, from, to int) (out []string) {
 // TestDecodeRows checks that decoding some rows of a page equals those rows of the
 // whole page.
 func TestDecodeRows(t *testing.T) {
-	skipped := 0
-	defer func() {
-		if skipped == 0 {
-			t.Error("got no page that its levels ruled out, want some")
-		}
-	}()
 	for seed := range uint64(4) {
 		rng := rand.New(rand.NewPCG(seed, 2))
 		n := PageValues + rng.IntN(12000)
@@ -81,19 +75,8 @@ func TestDecodeRows(t *testing.T) {
 				if err := d.Decode(&whole, l, c, p, &b, 1<<30); err != nil {
 					t.Fatal(err)
 				}
-				checkSelected(t, rng, l, c, p, &b, &whole)
-				skipped += checkLacksRows(t, rng, d, l, c, p, file[p.At:], &whole)
-				for range 12 {
-					from := p.First + rng.IntN(p.Rows)
-					to := from + 1 + rng.IntN(min(p.Rows, 1+1<<rng.IntN(13)))
-					var some Values
-					if err := d.DecodeRows(&some, l, c, p, &b, 1<<30, from, to); err != nil {
-						t.Fatal(err)
-					}
-					got, want := formatValues(&some, max(from, p.First), from, to), formatValues(&whole, p.First, from, to)
-					if !slices.Equal(got, want) {
-						t.Fatalf("seed %d, column %d %v, rows %d to %d of %d+%d:\n%.300q\nwant\n%.300q", seed, li, l.Kind, from, to, p.First, p.Rows, got, want)
-					}
+				for range 4 {
+					checkSelected(t, rng, l, c, p, &b, &whole)
 				}
 			}
 		}
@@ -123,34 +106,6 @@ func checkSelected(t *testing.T, rng *rand.Rand, l *Leaf, c *ChunkInfo, p PageIn
 	}
 }
 
-// checkLacksRows tests the rows without a value, alone and with one that has one. It returns 1 if the page can tell.
-func checkLacksRows(
-	t *testing.T, rng *rand.Rand, d *Decoder, l *Leaf, c *ChunkInfo, p PageInfo, page []byte, whole *Values,
-) int {
-	t.Helper()
-	rows := slices.Repeat([]uint64{^uint64(0)}, (p.First+p.Rows+63)/64)
-	for _, row := range whole.Rows {
-		rows[row/64] &^= 1 << (row % 64)
-	}
-	if !d.LacksRows(l, c, p, page, rows) {
-		return 0
-	}
-	damaged := slices.Clone(page[:p.Size])
-	damaged[p.Size-1] ^= 1
-	if d.LacksRows(l, c, p, damaged, rows) {
-		t.Fatalf("column %s: a damaged page was ruled out, want it read", l.Name)
-	}
-	if len(whole.Rows) == 0 {
-		return 1
-	}
-	row := whole.Rows[rng.IntN(len(whole.Rows))]
-	rows[row/64] |= 1 << (row % 64)
-	if d.LacksRows(l, c, p, page, rows) {
-		t.Fatalf("column %s: a page was ruled out although row %d has a value", l.Name, row)
-	}
-	return 1
-}
-
 // FuzzDecodeRows checks that decoding some rows of any valid page equals those rows
 // of the whole page, and that nothing panics.
 func FuzzDecodeRows(f *testing.F) {
@@ -170,7 +125,11 @@ func FuzzDecodeRows(f *testing.F) {
 		bad := d.Decode(&whole, l, c, p, body, 5)
 		lo := 100 + int(from)%40
 		hi := lo + 1 + int(size)%40
-		if err := d.DecodeRows(&some, l, c, p, body, 5, lo, hi); bad != nil {
+		rows := make([]uint64, 3)
+		for row := lo; row < hi; row++ {
+			rows[row/64] |= 1 << (row % 64)
+		}
+		if err := d.DecodeSelected(&some, l, c, p, body, 5, rows); bad != nil {
 			return
 		} else if err != nil {
 			t.Fatalf("%v, though the whole page is right", err)

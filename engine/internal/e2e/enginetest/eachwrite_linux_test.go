@@ -167,7 +167,7 @@ func (s *storageStack) check() (spans int64) {
 		want = want[1 : len(want)-1]
 	}
 	for _, id := range want {
-		if otlp, gaps, err := search.FindTrace(ctx, sources, id); len(otlp) == 0 || len(gaps) > 0 || err != nil {
+		if otlp, gaps, err := search.LookUp(ctx, sources, id); len(otlp) == 0 || len(gaps) > 0 || err != nil {
 			s.t.Fatalf("%s: trace %s: got %d bytes, %v, %v; want its span", s.dir, id, len(otlp), gaps, err)
 		}
 	}

@@ -91,8 +91,6 @@ func (i *Instance) SetUnregister(on bool) { i.unregister.Store(on) }
 
 // SetMarks publishes further keys in [ring.Instance].Versions, and removes the keys of the last call.
 // It does not block.
-//
-// Not for use outside this module.
 func (i *Instance) SetMarks(marks map[uint64]uint64) {
 	i.marks.Store(&marks)
 	select {

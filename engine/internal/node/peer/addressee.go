@@ -10,7 +10,7 @@ import (
 
 // An address does not identify a replica: addresses are reused, and can be configured alike. A process that answered
 // for another instance would acknowledge a write twice, or confirm spans that it never received. So calls name the
-// instance that they are meant for. Versions that do not know the header ignore it, and their calls are accepted.
+// instance that they are meant for.
 
 // addresseeKey is the gRPC header with the ID of the instance. Its suffix allows any bytes in the value.
 const addresseeKey = "tempod-instance-bin"
@@ -22,9 +22,6 @@ func To(ctx context.Context, id string) context.Context {
 
 // localAddressee is the key of the ID in a context. Reading it from the headers would copy them all.
 type localAddressee struct{}
-
-// SetInstance sets the ID of this process in the rings. Call it before [Client.Serve].
-func (c *Client) SetInstance(id string) { c.instance = id }
 
 // checkAddressee returns an error if the values of the header name another instance than this one.
 func (c *Client) checkAddressee(ids []string) error {

@@ -18,9 +18,9 @@ func TestAReplicaAnswersOnlyForItself(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	addr, there, remote := l.Addr().String(), NewClient(nil), NewClient(nil)
-	there.SetInstance("ingester-ä")
-	there.Serve(addr, map[Role]Replica{RoleIngester: &replicaStub{err: status.Error(codes.DataLoss, "reached")}}, nil)
+	addr, there, remote := l.Addr().String(), NewClient(Config{Instance: "ingester-ä"}), NewClient(Config{})
+	replica := &replicaStub{err: status.Error(codes.DataLoss, "reached")}
+	there.Serve(Components{Addr: addr, Replicas: map[Role]Replica{RoleIngester: replica}})
 	srv := grpc.NewServer(ServerOptions()...)
 	Register(srv, there)
 	go srv.Serve(l) //nolint:errcheck // it ends with Stop
@@ -34,10 +34,10 @@ func TestAReplicaAnswersOnlyForItself(t *testing.T) {
 		wanted := map[string]codes.Code{"": codes.DataLoss, "ingester-ä": codes.DataLoss, "other": codes.Unavailable}
 		for id, want := range wanted {
 			ctx := t.Context()
-			if id != "" { // older versions name no instance
+			if id != "" { // tools name no instance
 				ctx = To(ctx, id)
 			}
-			pushErr := c.Push(ctx, addr, RoleIngester, "t", nil, time.Now())
+			pushErr := c.Push(ctx, addr, RoleIngester, "t", nil, time.Now(), nil)
 			_, queryErr := c.Query(ctx, addr, RoleIngester, q)
 			if status.Code(pushErr) != want || status.Code(queryErr) != want {
 				t.Errorf("%s calls %q: got %v and %v, want %s", caller, id, pushErr, queryErr, want)

@@ -8,8 +8,6 @@ import (
 
 // IsServing reports whether the node at addr says that a service of gRPC's health protocol is serving. It is false for
 // a node that does not respond, or does not know the service.
-//
-// Not for use outside this module.
 func (c *Client) IsServing(ctx context.Context, addr, service string) bool {
 	cc, err := c.dial(addr)
 	if err != nil {

@@ -10,28 +10,16 @@ import (
 )
 
 // Two clusters often have instances of the same name, and one can get an address that the other still has in its rings.
-// So every call names its cluster. Calls without the header come from earlier releases or tools, and are accepted.
+// So every call names its cluster. Calls without the header come from tools, or from nodes whose rings are not in
+// gossip, and are accepted.
 
 // clusterKey is the gRPC header with the name of the cluster.
 const clusterKey = "tempod-cluster-bin"
 
 // Cluster tells the nodes of one cluster from others. *gossip.Cluster is one.
-//
-// Not for use outside this module.
 type Cluster interface {
 	NameInCalls() string
 	AdmitCall(ctx context.Context, name string) error
-}
-
-// SetCluster makes the client name a cluster in its calls, and [Client.RefuseOtherClusters] check the name. Call it
-// before the first call, and after [Client.CallQueriersWith].
-//
-// Not for use outside this module.
-func (c *Client) SetCluster(own Cluster) {
-	c.cluster = own
-	if c.queriers != nil {
-		c.queriers.cluster = own
-	}
 }
 
 func (c *Client) nameCluster(
@@ -45,8 +33,6 @@ func (c *Client) nameCluster(
 }
 
 // RefuseOtherClusters returns an option with which a server refuses the calls of other clusters as unavailable.
-//
-// Not for use outside this module.
 func (c *Client) RefuseOtherClusters() grpc.ServerOption {
 	return grpc.ChainUnaryInterceptor(func(
 		ctx context.Context, req any, _ *grpc.UnaryServerInfo, next grpc.UnaryHandler,

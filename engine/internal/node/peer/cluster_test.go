@@ -30,21 +30,21 @@ func TestANodeAnswersOnlyItsOwnCluster(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	addr, there := l.Addr().String(), NewClient(nil)
-	there.SetCluster(namedCluster("prod ä"))
-	there.Serve(addr, map[Role]Replica{RoleIngester: &replicaStub{err: status.Error(codes.DataLoss, "reached")}}, nil)
+	addr, there := l.Addr().String(), NewClient(Config{Cluster: namedCluster("prod ä")})
+	replica := &replicaStub{err: status.Error(codes.DataLoss, "reached")}
+	there.Serve(Components{Addr: addr, Replicas: map[Role]Replica{RoleIngester: replica}})
 	srv := grpc.NewServer(append(ServerOptions(), there.RefuseOtherClusters())...)
 	Register(srv, there)
 	go srv.Serve(l) //nolint:errcheck // it ends with Stop
 	defer srv.Stop()
 	for cluster, isRefused := range map[namedCluster]bool{"prod ä": false, "staging": true, "": false} {
-		c := NewClient(nil)
-		if cluster != "" { // earlier releases name no cluster
-			c.SetCluster(cluster)
+		c := NewClient(Config{})
+		if cluster != "" { // tools name no cluster
+			c = NewClient(Config{Cluster: cluster})
 		}
 		_, digestErr := c.Digest(t.Context(), addr, &peerpb.DigestRequest{Role: RoleIngester})
 		for call, err := range map[string]error{
-			"push": c.Push(t.Context(), addr, RoleIngester, "t", nil, time.Now()), "digest": digestErr,
+			"push": c.Push(t.Context(), addr, RoleIngester, "t", nil, time.Now(), nil), "digest": digestErr,
 			"spans for the generator": c.PushSpans(t.Context(), addr, "t", nil),
 		} {
 			if (status.Code(err) == codes.Unavailable) != isRefused {

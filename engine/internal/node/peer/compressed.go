@@ -19,14 +19,8 @@ import (
 )
 
 // Each method that carries spans or results has a twin, whose request and response are compressed envelopes of the same
-// messages. A client calls the twin first. It repeats the call in only two cases, and in both the other node has not
-// acted on the request:
-//
-//   - A node of an earlier release does not know the twin. It responds with Unimplemented, and without the trailer that
-//     every response of this release has. The client then makes plain calls, until one of them has the trailer.
-//   - A node lacks the dictionary of the envelope, and says so in the trailer.
-//
-// So nothing is negotiated in advance, and an address may lead to another release at any moment.
+// messages. A client repeats the call of a twin only if the other node lacks the dictionary of the envelope. The node
+// then says so in the trailer, and has not acted on the request. So nothing is negotiated in advance.
 
 const (
 	twinSuffix = "Compressed"
@@ -51,22 +45,10 @@ var hasTwin = map[string]bool{
 }
 
 // Compression selects the components to which calls are not compressed. The response is compressed if the call is.
-//
-// Not for use outside this module.
 type Compression struct {
 	PlainIngesters, PlainLiveStores, PlainGenerators, PlainQueriers bool
 	// Memory bounds the bytes of the dictionaries for sending, and also the bytes of the received dictionaries.
 	Memory int64
-}
-
-// defaultDictionaryMemory is Compression.Memory of a new client.
-const defaultDictionaryMemory = 16 << 20
-
-// SetCompression replaces the default, which compresses the calls to all components. Call it before the first call.
-//
-// Not for use outside this module.
-func (c *Client) SetCompression(settings Compression) {
-	c.wire.compression, c.wire.codec = settings, compression.New(maxMessage, settings.Memory)
 }
 
 // isPlain reports whether the settings exclude a request from compression.
@@ -89,7 +71,7 @@ func (c *conn) compress(
 	ctx context.Context, method string, req, reply any, cc *grpc.ClientConn, call grpc.UnaryInvoker,
 	options ...grpc.CallOption,
 ) error {
-	if !hasTwin[method] || c.wire.compression.isPlain(req) {
+	if !hasTwin[method] {
 		return call(ctx, method, req, reply, cc, options...)
 	}
 	invoke := func(method string, req, reply any) (envelopeState string, err error) {
@@ -97,18 +79,18 @@ func (c *conn) compress(
 		err = call(ctx, method, req, reply, cc, append(slices.Clip(options), grpc.Trailer(&trailer))...)
 		return lastValue(trailer, envelopeKey), err
 	}
-	if !c.lacksTwins.Load() {
-		state, err := c.callTwin(req.(proto.Message), reply.(proto.Message), func(req, reply any) (string, error) {
-			return invoke(method+twinSuffix, req, reply)
-		})
-		if state != "" || status.Code(err) != codes.Unimplemented {
-			return err
+	if c.wire.compression.isPlain(req) {
+		state, err := invoke(method, req, reply)
+		if err == nil && state == "" {
+			return olderRelease(c.addr)
 		}
-		c.lacksTwins.Store(true)
+		return err
 	}
-	state, err := invoke(method, req, reply)
-	if state != "" {
-		c.lacksTwins.Store(false)
+	state, err := c.callTwin(req.(proto.Message), reply.(proto.Message), func(req, reply any) (string, error) {
+		return invoke(method+twinSuffix, req, reply)
+	})
+	if state == "" && status.Code(err) == codes.Unimplemented && isOlderRelease(invoke) {
+		return olderRelease(c.addr)
 	}
 	return err
 }

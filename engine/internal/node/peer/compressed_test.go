@@ -3,6 +3,7 @@ package peer
 import (
 	"bytes"
 	"context"
+	"crypto/tls"
 	"fmt"
 	"math/rand/v2"
 	"net"
@@ -25,6 +26,7 @@ import (
 
 // recorder is a replica, a querier and a generator. It keeps the pushes, and returns text that compresses well.
 type recorder struct {
+	Replica
 	mu     sync.Mutex
 	pushes [][]byte
 	err    error
@@ -32,7 +34,7 @@ type recorder struct {
 
 var repetitive = bytes.Repeat([]byte("span"), 25_000)
 
-func (r *recorder) Push(_ context.Context, _ string, otlp []byte, _ time.Time) error {
+func (r *recorder) Push(_ context.Context, _ string, otlp []byte, _ time.Time, _ *query.Placement) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.pushes = append(r.pushes, otlp)
@@ -70,7 +72,7 @@ func (*recorder) Spans(context.Context, *peerpb.SpansRequest) (*peerpb.SpansResp
 type recordingGenerator struct{ *recorder }
 
 func (g recordingGenerator) Push(ctx context.Context, tenantID string, otlp []byte) error {
-	return g.recorder.Push(ctx, tenantID, otlp, time.Time{})
+	return g.recorder.Push(ctx, tenantID, otlp, time.Time{}, nil)
 }
 
 // site is an address at which nodes of several releases run in turn.
@@ -82,7 +84,7 @@ type site struct {
 	bytes  atomic.Int64 // in both directions, as the nodes see them
 }
 
-// start replaces the node by a new one, and waits until c is connected to it. An earlier release has no twins.
+// start replaces the node by a new one, and waits until c is connected to it. A release before 0.7.0 has no twins.
 func (s *site) start(t *testing.T, c *Client, earlier bool) {
 	t.Helper()
 	if s.server != nil {
@@ -96,11 +98,13 @@ func (s *site) start(t *testing.T, c *Client, earlier bool) {
 	}
 	node := s.node
 	if node == nil {
-		node = NewClient(nil)
+		node = newTestClient(t, Config{})
 	}
 	s.addr, s.server = l.Addr().String(), grpc.NewServer(append(ServerOptions(), node.NameZone())...)
-	node.ServeGenerator(recordingGenerator{&s.recorder})
-	node.Serve(s.addr, map[Role]Replica{RoleIngester: &s.recorder, RoleLiveStore: &s.recorder}, &s.recorder)
+	node.Serve(Components{
+		Addr: s.addr, Replicas: map[Role]Replica{RoleIngester: &s.recorder, RoleLiveStore: &s.recorder},
+		Querier: &s.recorder, Generator: recordingGenerator{&s.recorder},
+	})
 	if earlier {
 		peerpb.RegisterReplicaServer(s.server, replicaServer{c: node})
 		peerpb.RegisterReconcilerServer(s.server, reconcilerServer{c: node})
@@ -156,8 +160,11 @@ func (c countingConn) Write(p []byte) (int, error) {
 	return c.Conn.Write(p)
 }
 
-func newTestClient(t *testing.T) *Client {
-	c := NewClient(nil)
+func withoutTLS() *tls.Config { return nil }
+
+func newTestClient(t *testing.T, cfg Config) *Client {
+	cfg.Compression.Memory = 16 << 20
+	c := NewClient(cfg)
 	t.Cleanup(func() {
 		if err := c.Close(); err != nil {
 			t.Error(err)
@@ -176,8 +183,8 @@ func largeCalls(ctx context.Context, c *Client, addr string) map[string]func() e
 		return err
 	}
 	return map[string]func() error{
-		"ingester push":    func() error { return c.Push(ctx, addr, RoleIngester, "t", repetitive, time.Now()) },
-		"live-store push":  func() error { return c.Push(ctx, addr, RoleLiveStore, "t", repetitive, time.Now()) },
+		"ingester push":    func() error { return c.Push(ctx, addr, RoleIngester, "t", repetitive, time.Now(), nil) },
+		"live-store push":  func() error { return c.Push(ctx, addr, RoleLiveStore, "t", repetitive, time.Now(), nil) },
 		"ingester query":   func() error { return check(c.Query(ctx, addr, RoleIngester, &q)) },
 		"live-store query": func() error { return check(c.Query(ctx, addr, RoleLiveStore, &q)) },
 		"generator push":   func() error { return c.PushSpans(ctx, addr, "t", repetitive) },
@@ -194,9 +201,7 @@ func TestCallsAreCompressedUnlessTheirComponentIsExcluded(t *testing.T) {
 		"nothing": {}, "ingester": {PlainIngesters: true}, "live-store": {PlainLiveStores: true},
 		"generator": {PlainGenerators: true}, "querier": {PlainQueriers: true},
 	} {
-		c, s := newTestClient(t), new(site)
-		c.CallQueriersWith(nil)
-		c.SetCompression(settings)
+		c, s := newTestClient(t, Config{QuerierTLS: withoutTLS, Compression: settings}), new(site)
 		s.start(t, c, false)
 		for name, call := range largeCalls(t.Context(), c, s.addr) {
 			size, want := s.bytesOf(t, call), !strings.HasPrefix(name, excluded)
@@ -207,33 +212,33 @@ func TestCallsAreCompressedUnlessTheirComponentIsExcluded(t *testing.T) {
 	}
 }
 
-func TestEachPushArrivesOnceThroughUpgradesRestartsAndRollbacks(t *testing.T) {
+func TestEachPushArrivesOnceThroughRestarts(t *testing.T) {
 	const size, pushes = 8000, 250
 	common := make([]byte, size) // only a dictionary compresses it
 	_, _ = rand.NewChaCha8([32]byte{}).Read(common)
-	c, s := newTestClient(t), new(site)
-	for step, earlier := range []bool{true, false, false, true, false} {
-		s.start(t, c, earlier)
+	c, s := newTestClient(t, Config{}), new(site)
+	for step := range 3 {
+		s.start(t, c, false)
 		last := 0
 		for n := range pushes {
 			want := fmt.Append(bytes.Clone(common), step, n)
-			last = s.bytesOf(t, func() error { return c.Push(t.Context(), s.addr, RoleIngester, "t", want, time.Now()) })
+			last = s.bytesOf(t, func() error { return c.Push(t.Context(), s.addr, RoleIngester, "t", want, time.Now(), nil) })
 			if got := s.take(); len(got) != 1 || !bytes.Equal(got[0], want) {
 				t.Fatalf("step %d, push %d: the replica got %d pushes, want this one once", step, n, len(got))
 			}
 		}
-		if isPlain := last > size/10; isPlain != earlier {
-			t.Errorf("step %d: got %d bytes for the last push, want compression to be %v", step, last, !earlier)
+		if last > size/10 {
+			t.Errorf("step %d: got %d bytes for the last push, want it compressed", step, last)
 		}
 	}
 }
 
 func TestAReplicaThatRefusesIsNotCalledAgain(t *testing.T) {
 	for _, code := range []codes.Code{codes.Unimplemented, codes.Unavailable} {
-		c, s := newTestClient(t), new(site)
+		c, s := newTestClient(t, Config{}), new(site)
 		s.err = status.Error(code, "refused")
 		s.start(t, c, false)
-		err := c.Push(t.Context(), s.addr, RoleIngester, "t", repetitive, time.Now())
+		err := c.Push(t.Context(), s.addr, RoleIngester, "t", repetitive, time.Now(), nil)
 		if calls := len(s.take()); status.Code(err) != code || calls != 1 {
 			t.Errorf("got %v after %d calls, want %v after one", err, calls, code)
 		}
@@ -242,13 +247,14 @@ func TestAReplicaThatRefusesIsNotCalledAgain(t *testing.T) {
 
 func TestANodeServesPlainCallsAndRefusesMalformedEnvelopes(t *testing.T) {
 	s := new(site)
-	s.start(t, newTestClient(t), false)
+	s.start(t, newTestClient(t, Config{}), false)
 	cc, err := grpc.NewClient("passthrough:///"+s.addr, grpc.WithTransportCredentials(insecure.NewCredentials()))
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer cc.Close()
-	r, err := peerpb.NewReconcilerClient(cc).Spans(t.Context(), &peerpb.SpansRequest{Role: RoleIngester})
+	r, err := peerpb.NewReconcilerClient(cc).Spans(t.Context(),
+		&peerpb.SpansRequest{Role: RoleIngester, ByContent: true})
 	if err != nil || !bytes.Equal(r.GetOtlp(), repetitive) {
 		t.Errorf("got %d bytes and %v, want the text of the replica", len(r.GetOtlp()), err)
 	}

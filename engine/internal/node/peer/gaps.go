@@ -5,22 +5,24 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/support/gap"
 )
 
-// encodeGaps returns the codes and causes of texts, which are sent apart so that older nodes can read them.
-func encodeGaps(texts []string, gaps []gap.Gap) (out []*peerpb.Gap) {
-	for i, g := range gap.Match(texts, gaps) {
-		if g.Code != gap.Unknown {
-			out = append(out, &peerpb.Gap{Code: uint32(g.Code), Text: uint32(i), Cause: validText(g.Cause)})
-		}
+// encodeGaps returns the two lists in which a message has its gaps: the texts, and their codes and causes.
+func encodeGaps(gaps []gap.Gap) (texts []string, details []*peerpb.Gap) {
+	for i, g := range gaps {
+		texts = append(texts, validText(g.Text))
+		details = append(details, &peerpb.Gap{Code: uint32(g.Code), Text: uint32(i), Cause: validText(g.Cause)})
 	}
-	return out
+	return texts, details
 }
 
-// decodeGaps ignores an entry without a text. That loses nothing, since the texts alone make a result partial.
-func decodeGaps(texts []string, encoded []*peerpb.Gap) (out []gap.Gap) {
-	for _, g := range encoded {
-		if int64(g.GetText()) < int64(len(texts)) {
-			out = append(out, gap.Gap{Code: gap.Code(g.GetCode()), Text: texts[g.GetText()], Cause: g.GetCause()})
+// decodeGaps returns a gap for each text, so that a result is partial whatever the details say.
+func decodeGaps(texts []string, details []*peerpb.Gap) (gaps []gap.Gap) {
+	for _, text := range texts {
+		gaps = append(gaps, gap.Gap{Text: text})
+	}
+	for _, d := range details {
+		if i := d.GetText(); int64(i) < int64(len(gaps)) {
+			gaps[i].Code, gaps[i].Cause = gap.Code(d.GetCode()), d.GetCause()
 		}
 	}
-	return out
+	return gaps
 }

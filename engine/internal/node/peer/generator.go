@@ -16,9 +16,6 @@ type Generator interface {
 	Push(ctx context.Context, tenantID string, otlp []byte) error
 }
 
-// ServeGenerator offers the metrics-generator of this process. Call it before the first call and before [Register].
-func (c *Client) ServeGenerator(g Generator) { c.generator = g }
-
 // PushSpans sends spans to the metrics-generator at addr.
 func (c *Client) PushSpans(ctx context.Context, addr, tenantID string, otlp []byte) (err error) {
 	defer panics.Recover(&err)

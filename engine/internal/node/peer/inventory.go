@@ -3,16 +3,8 @@ package peer
 import (
 	"context"
 
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
-
 	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
 )
-
-// Inspector reports the stored traces and the losses of a [Replica].
-type Inspector interface {
-	Inspect(ctx context.Context, r *peerpb.InspectRequest) (*peerpb.InspectResponse, error)
-}
 
 // Inspect returns what the replica at addr holds and has lost.
 func (c *Client) Inspect(ctx context.Context, addr string, r *peerpb.InspectRequest) (*peerpb.InspectResponse, error) {
@@ -40,9 +32,9 @@ func (s inventoryServer) Inspect(ctx context.Context, r *peerpb.InspectRequest) 
 	if err != nil {
 		return nil, err
 	}
-	inspector, ok := replica.(Inspector)
-	if !ok {
-		return nil, status.Errorf(codes.Unimplemented, "role %s has no inventory", r.GetRole())
+	response, err := replica.Inspect(ctx, r)
+	if response != nil {
+		response.TimesListed = r.GetListTimes() // see release.go
 	}
-	return inspector.Inspect(ctx, r)
+	return response, err
 }

@@ -9,7 +9,7 @@ import (
 )
 
 // Merge makes the backend worker at addr run a merge. That can take many minutes, so only the keepalive of the
-// connection limits the call. Not for use outside this module.
+// connection limits the call.
 func (c *Client) Merge(ctx context.Context, addr string, r *peerpb.MergeRequest) error {
 	cc, err := c.dial(addr)
 	if err != nil {

@@ -5,7 +5,7 @@
 //
 // Deadlines come with the context. Failed calls are not retried here, because the caller knows the other replicas.
 // Every request carries a protocol version (request.go); the messages are in peerpb/peer.proto. Spans and results are
-// compressed if the other node can read that (compressed.go).
+// compressed (compressed.go). A node of a release before the previous one is refused (release.go).
 package peer
 
 import (
@@ -37,10 +37,20 @@ import (
 
 // Replica is a component that holds recent spans.
 type Replica interface {
-	// Push returns when the spans are durable. It does not use otlp after that. All replicas get the same time of reception.
-	Push(ctx context.Context, tenantID string, otlp []byte, received time.Time) error
+	// Push returns when the spans are durable. It does not use otlp after that. All replicas get the same time of
+	// reception. by has the settings with which the distributor has chosen the replicas, and may be nil.
+	Push(ctx context.Context, tenantID string, otlp []byte, received time.Time, by *query.Placement) error
 	// Query evaluates a request over the recent spans.
 	Query(ctx context.Context, q *query.Request) (*query.Response, error)
+	// Inspect reports the stored traces and the losses.
+	Inspect(ctx context.Context, r *peerpb.InspectRequest) (*peerpb.InspectResponse, error)
+
+	// Other replicas compare themselves with this one through the remaining methods.
+	Digest(ctx context.Context, r *peerpb.DigestRequest) (*peerpb.DigestResponse, error)
+	Keys(ctx context.Context, r *peerpb.KeysRequest) (*peerpb.KeysResponse, error)
+	Spans(ctx context.Context, r *peerpb.SpansRequest) (*peerpb.SpansResponse, error)
+	Survey(ctx context.Context, r *peerpb.SurveyRequest) (*peerpb.SurveyResponse, error)
+	Sums(ctx context.Context, r *peerpb.SumsRequest) (*peerpb.SumsResponse, error)
 }
 
 // Querier runs jobs.
@@ -66,11 +76,38 @@ var reconnect = backoff.Config{
 	BaseDelay: 100 * time.Millisecond, Multiplier: 1.6, Jitter: 0.2, MaxDelay: 250 * time.Millisecond,
 }
 
+// Config describes a [Client]. All fields are optional.
+type Config struct {
+	// Instance is the ID of this process in the rings. Calls that are meant for another instance are refused.
+	Instance string
+	// Cluster is named in all calls, and checked by [Client.RefuseOtherClusters].
+	Cluster Cluster
+	// TLS returns the configuration of each new connection, see [Credentials].
+	TLS func() *tls.Config
+	// QuerierTLS gives jobs connections of their own, with another configuration.
+	QuerierTLS func() *tls.Config
+	// Dial opens the connections in place of the operating system.
+	Dial        func(ctx context.Context, addr string) (net.Conn, error)
+	Compression Compression
+	// Meter counts the bytes of the calls.
+	Meter *traffic.Meter
+	// Memory bounds the requests from other nodes.
+	Memory budget.Bounds
+}
+
+// Components are the parts of this process that nodes call. Each of them may be missing.
+type Components struct {
+	Addr      string // of this process in the rings
+	Replicas  map[Role]Replica
+	Querier   Querier
+	Generator Generator
+}
+
 // Client calls other nodes. Create it with [NewClient]. Safe for concurrent use.
 type Client struct {
 	creds    credentials.TransportCredentials
 	instance string  // own ID
-	queriers *Client // see CallQueriersWith
+	queriers *Client // see Config.QuerierTLS
 	dialer   grpc.DialOption
 	cluster  Cluster // may be nil
 	wire     *wire
@@ -95,50 +132,42 @@ type wire struct {
 
 type conn struct {
 	*grpc.ClientConn
-	addr       string
-	wire       *wire
-	used       time.Time
-	silent     atomic.Bool // see patience
-	probes     probes
-	lacksTwins atomic.Bool // the node is of a release without compression
-	ledger     ledger
+	addr   string
+	wire   *wire
+	used   time.Time
+	silent atomic.Bool // see patience
+	probes probes
+	ledger ledger
 }
 
-// NewClient creates a client, which uses TLS if conf is not nil, see [Credentials].
-func NewClient(conf func() *tls.Config) *Client {
-	return &Client{
-		creds: Credentials(conf), dialer: grpc.EmptyDialOption{}, conns: map[string]*conn{}, replicas: map[Role]Replica{},
-		wire: &wire{codec: compression.New(maxMessage, defaultDictionaryMemory)},
+// NewClient creates a client.
+func NewClient(cfg Config) *Client {
+	w := &wire{compression: cfg.Compression, codec: compression.New(maxMessage, cfg.Compression.Memory), meter: cfg.Meter}
+	c := newClient(&cfg, cfg.TLS, w)
+	if cfg.QuerierTLS != nil {
+		c.queriers = newClient(&cfg, cfg.QuerierTLS, w)
 	}
+	return c
 }
 
-// DialWith makes the client open its connections with dial, unless dial is nil. Call it before the first call, and
-// after [Client.CallQueriersWith].
-func (c *Client) DialWith(dial func(ctx context.Context, addr string) (net.Conn, error)) {
-	if dial == nil {
-		return
+func newClient(cfg *Config, conf func() *tls.Config, w *wire) *Client {
+	c := &Client{
+		creds: Credentials(conf), instance: cfg.Instance, dialer: grpc.EmptyDialOption{}, cluster: cfg.Cluster, wire: w,
+		conns: map[string]*conn{}, memory: cfg.Memory,
 	}
-	c.dialer = grpc.WithContextDialer(dial)
-	if c.queriers != nil {
-		c.queriers.dialer = c.dialer
+	if cfg.Dial != nil {
+		c.dialer = grpc.WithContextDialer(cfg.Dial)
 	}
+	return c
 }
 
-// CallQueriersWith gives jobs connections of their own, with another configuration. Call it before the first call.
-func (c *Client) CallQueriersWith(conf func() *tls.Config) {
-	c.queriers = NewClient(conf)
-	c.queriers.wire = c.wire
-}
-
-// Serve registers the components of this process, whose address in the rings is addr. Call it once, before the first call.
-func (c *Client) Serve(addr string, replicas map[Role]Replica, querier Querier) {
+// Serve registers the components of this process. They need the client themselves, so they cannot be a part of its
+// configuration. Call Serve once, before the first call.
+func (c *Client) Serve(own Components) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.self, c.replicas, c.querier = addr, replicas, querier
+	c.self, c.replicas, c.querier, c.generator = own.Addr, own.Replicas, own.Querier, own.Generator
 }
-
-// Bound sets the memory for requests from other nodes. Call it before the server starts.
-func (c *Client) Bound(m budget.Bounds) { c.memory = m }
 
 // Local reports whether addr is this process.
 func (c *Client) Local(addr string) bool {
@@ -206,13 +235,15 @@ func (c *Client) closeIfAbandoned(addr string, cc *conn) {
 const DigestPeriod = 250 * time.Millisecond
 
 // Push stores spans at a replica.
-func (c *Client) Push(ctx context.Context, addr string, role Role, tenantID string, otlp []byte, received time.Time) (err error) {
+func (c *Client) Push(
+	ctx context.Context, addr string, role Role, tenantID string, otlp []byte, received time.Time, by *query.Placement,
+) (err error) {
 	defer panics.Recover(&err)
 	if r := c.localReplica(addr, role); r != nil {
 		if err := c.checkLocalCall(ctx); err != nil {
 			return err
 		}
-		return r.Push(ctx, tenantID, otlp, received)
+		return r.Push(ctx, tenantID, otlp, received, by)
 	}
 	cc, err := c.dial(addr)
 	if err != nil {
@@ -220,7 +251,7 @@ func (c *Client) Push(ctx context.Context, addr string, role Role, tenantID stri
 	}
 	_, err = peerpb.NewReplicaClient(cc).Push(ctx, &peerpb.PushRequest{
 		Version: protocolVersion, Role: role, Tenant: tenantID, Otlp: otlp, Received: received.UnixNano(),
-		Placement: encodePlacement(PlacementOf(ctx)),
+		Placement: encodePlacement(by),
 	})
 	return err
 }
@@ -289,8 +320,6 @@ var errStopped = status.Error(codes.Unavailable, "this process is shutting down"
 
 // Stop closes all connections, and makes later calls to other nodes fail. A call that outlives its component would
 // otherwise open a connection that stays open.
-//
-// Not for use outside this module.
 func (c *Client) Stop() error {
 	for _, client := range []*Client{c, cmp.Or(c.queriers, c)} {
 		client.mu.Lock()

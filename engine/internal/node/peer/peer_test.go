@@ -18,14 +18,16 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
 	"github.com/ringctl/ringctl/engine/internal/query"
-	"github.com/ringctl/ringctl/engine/internal/query/dedup"
 	"github.com/ringctl/ringctl/engine/internal/query/search"
 	"github.com/ringctl/ringctl/engine/internal/support/budget"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // replicaStub records what it receives and returns a fixed response.
 type replicaStub struct {
+	Replica // for the methods that the tests do not call
+
 	tenant   string
 	otlp     []byte
 	request  *query.Request
@@ -33,7 +35,7 @@ type replicaStub struct {
 	err      error
 }
 
-func (r *replicaStub) Push(_ context.Context, tenantID string, otlp []byte, _ time.Time) error {
+func (r *replicaStub) Push(_ context.Context, tenantID string, otlp []byte, _ time.Time, _ *query.Placement) error {
 	r.tenant, r.otlp = tenantID, otlp
 	return r.err
 }
@@ -41,6 +43,10 @@ func (r *replicaStub) Push(_ context.Context, tenantID string, otlp []byte, _ ti
 func (r *replicaStub) Query(_ context.Context, q *query.Request) (*query.Response, error) {
 	r.request = q
 	return r.response, r.err
+}
+
+func (r *replicaStub) Digest(context.Context, *peerpb.DigestRequest) (*peerpb.DigestResponse, error) {
+	return nil, r.err
 }
 
 type querierStub struct {
@@ -60,13 +66,13 @@ func serve(t *testing.T, replicas map[Role]Replica, querier Querier) (c *Client,
 	if err != nil {
 		t.Fatal(err)
 	}
-	there := NewClient(nil)
-	there.Serve(l.Addr().String(), replicas, querier)
+	there := NewClient(Config{})
+	there.Serve(Components{Addr: l.Addr().String(), Replicas: replicas, Querier: querier})
 	srv := grpc.NewServer(ServerOptions()...)
 	Register(srv, there)
 	done := make(chan error, 1)
 	go func() { done <- srv.Serve(l) }()
-	c = NewClient(nil)
+	c = NewClient(Config{})
 	t.Cleanup(func() {
 		if err := c.Close(); err != nil {
 			t.Error(err)
@@ -81,7 +87,7 @@ func serve(t *testing.T, replicas map[Role]Replica, querier Querier) (c *Client,
 
 func TestSplitIsTheSameOnBothNodes(t *testing.T) {
 	q := &query.Request{Tenant: "t", Search: &search.Request{Query: "{}", Tenant: "t"}, Split: &query.Split{
-		Step: query.EvaluateHosted, Share: []dedup.TokenRange{{First: 1, Last: 2}}, Hosted: []trace.ID{{1}, {2}},
+		Step: query.EvaluateHosted, Share: []ring.TokenRange{{First: 1, Last: 2}}, Hosted: []trace.ID{{1}, {2}},
 		Ceded: []trace.ID{{3}}, Parts: []byte("spans")}}
 	for _, report := range []*query.SplitReport{nil, {},
 		{Strays: []trace.ID{{4}, {5}}, Parts: []query.TracePart{{ID: trace.ID{6}, OTLP: []byte("part")}}}} {
@@ -130,10 +136,10 @@ func TestRequestsOfNewerReleasesAreRefused(t *testing.T) {
 		t.Fatal(err)
 	}
 	req := encodeRequest(requests()["metrics"], RoleIngester)
-	req.Version = latestVersion + 1
+	req.Version = protocolVersion + 1
 	_, queryErr := peerpb.NewReplicaClient(cc).Query(t.Context(), req)
 	_, jobErr := peerpb.NewQuerierClient(cc).RunJob(t.Context(), &peerpb.JobRequest{Request: req})
-	_, pushErr := peerpb.NewReplicaClient(cc).Push(t.Context(), &peerpb.PushRequest{Role: RoleIngester, Version: latestVersion + 1})
+	_, pushErr := peerpb.NewReplicaClient(cc).Push(t.Context(), &peerpb.PushRequest{Role: RoleIngester, Version: protocolVersion + 1})
 	for _, err := range []error{queryErr, jobErr, pushErr} {
 		if status.Code(err) != codes.FailedPrecondition || !strings.Contains(err.Error(), "needs protocol version 3, this node supports 2") {
 			t.Errorf("%v", err)
@@ -147,7 +153,7 @@ func TestRequestsOfNewerReleasesAreRefused(t *testing.T) {
 func TestPush(t *testing.T) {
 	r := &replicaStub{}
 	c, addr := serve(t, map[Role]Replica{RoleLiveStore: r}, nil)
-	if err := c.Push(t.Context(), addr, RoleLiveStore, "team-a", []byte("spans"), time.Now()); err != nil || r.tenant != "team-a" || string(r.otlp) != "spans" {
+	if err := c.Push(t.Context(), addr, RoleLiveStore, "team-a", []byte("spans"), time.Now(), nil); err != nil || r.tenant != "team-a" || string(r.otlp) != "spans" {
 		t.Errorf("%v, %q %q", err, r.tenant, r.otlp)
 	}
 }
@@ -171,7 +177,7 @@ func TestErrorsKeepTheirCodes(t *testing.T) {
 		{PushError(status.Error(codes.FailedPrecondition, "left")), codes.FailedPrecondition, "left"},
 	} {
 		c, addr := serve(t, map[Role]Replica{RoleIngester: &replicaStub{err: tt.err}}, nil)
-		err := c.Push(t.Context(), addr, RoleIngester, "x", nil, time.Now())
+		err := c.Push(t.Context(), addr, RoleIngester, "x", nil, time.Now(), nil)
 		if status.Code(err) != tt.code || !strings.Contains(err.Error(), tt.says) {
 			t.Errorf("%v came back as %v", tt.err, err)
 		}
@@ -220,27 +226,27 @@ func TestCallsToTheWrongNodeFail(t *testing.T) {
 	if err := l.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if err := c.Push(t.Context(), closed, RoleIngester, "x", nil, time.Now()); status.Code(err) != codes.Unavailable {
+	if err := c.Push(t.Context(), closed, RoleIngester, "x", nil, time.Now(), nil); status.Code(err) != codes.Unavailable {
 		t.Errorf("closed port: %v", err)
 	}
 }
 
 func TestCallsToTheOwnAddressStayInTheProcess(t *testing.T) {
 	r := &replicaStub{response: &query.Response{}}
-	c := NewClient(nil)
-	c.Serve("10.0.0.1:9095", map[Role]Replica{RoleIngester: r}, nil)
+	c := NewClient(Config{})
+	c.Serve(Components{Addr: "10.0.0.1:9095", Replicas: map[Role]Replica{RoleIngester: r}})
 	otlp := []byte("spans")
-	if err := c.Push(t.Context(), "10.0.0.1:9095", RoleIngester, "x", otlp, time.Now()); err != nil || &r.otlp[0] != &otlp[0] {
+	if err := c.Push(t.Context(), "10.0.0.1:9095", RoleIngester, "x", otlp, time.Now(), nil); err != nil || &r.otlp[0] != &otlp[0] {
 		t.Errorf("%v, copied %v", err, &r.otlp[0] != &otlp[0])
 	}
-	if !c.Local("10.0.0.1:9095") || c.Local("10.0.0.2:9095") || NewClient(nil).Local("") {
+	if !c.Local("10.0.0.1:9095") || c.Local("10.0.0.2:9095") || NewClient(Config{}).Local("") {
 		t.Error("Local is wrong")
 	}
 }
 
 func TestIdleConnectionsAreClosed(t *testing.T) {
 	c, addr := serve(t, map[Role]Replica{RoleIngester: &replicaStub{}}, nil)
-	push := func() error { return c.Push(t.Context(), addr, RoleIngester, "x", nil, time.Now()) }
+	push := func() error { return c.Push(t.Context(), addr, RoleIngester, "x", nil, time.Now(), nil) }
 	if err := push(); err != nil {
 		t.Fatal(err)
 	}

@@ -3,18 +3,8 @@ package peer
 import (
 	"context"
 
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
-
 	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
 )
-
-// Reconciler is a [Replica] that others compare themselves with.
-type Reconciler interface {
-	Digest(ctx context.Context, r *peerpb.DigestRequest) (*peerpb.DigestResponse, error)
-	Keys(ctx context.Context, r *peerpb.KeysRequest) (*peerpb.KeysResponse, error)
-	Spans(ctx context.Context, r *peerpb.SpansRequest) (*peerpb.SpansResponse, error)
-}
 
 // Digest asks a replica what it received.
 func (c *Client) Digest(ctx context.Context, addr string, r *peerpb.DigestRequest) (*peerpb.DigestResponse, error) {
@@ -23,6 +13,7 @@ func (c *Client) Digest(ctx context.Context, addr string, r *peerpb.DigestReques
 		return nil, err
 	}
 	defer c.closeIfAbandoned(addr, cc)
+	r.ByContent = true // see release.go
 	return peerpb.NewReconcilerClient(cc).Digest(ctx, r)
 }
 
@@ -32,6 +23,7 @@ func (c *Client) Keys(ctx context.Context, addr string, r *peerpb.KeysRequest) (
 	if err != nil {
 		return nil, err
 	}
+	r.ByContent = true // see release.go
 	return peerpb.NewReconcilerClient(cc).Keys(ctx, r)
 }
 
@@ -41,6 +33,7 @@ func (c *Client) Spans(ctx context.Context, addr string, r *peerpb.SpansRequest)
 	if err != nil {
 		return nil, err
 	}
+	r.ByContent = true // see release.go
 	return peerpb.NewReconcilerClient(cc).Spans(ctx, r)
 }
 
@@ -49,41 +42,43 @@ type reconcilerServer struct {
 	c *Client
 }
 
-func (s reconcilerServer) reconciler(ctx context.Context, role Role) (Reconciler, error) {
-	replica, err := s.c.replica(ctx, role)
-	if err != nil {
-		return nil, err
-	}
-	r, ok := replica.(Reconciler)
-	if !ok {
-		return nil, status.Errorf(codes.Unimplemented, "role %s does not reconcile", role)
-	}
-	return r, nil
-}
-
 // Digest implements peerpb.ReconcilerServer.
 func (s reconcilerServer) Digest(ctx context.Context, r *peerpb.DigestRequest) (*peerpb.DigestResponse, error) {
-	replica, err := s.reconciler(ctx, r.GetRole())
+	replica, err := s.c.replica(ctx, r.GetRole())
 	if err != nil {
 		return nil, err
 	}
-	return replica.Digest(ctx, r)
+	response, err := replica.Digest(ctx, r)
+	if response != nil {
+		response.ByContent, response.Surveys = true, true // see release.go
+	}
+	return response, err
 }
 
 // Keys implements peerpb.ReconcilerServer.
 func (s reconcilerServer) Keys(ctx context.Context, r *peerpb.KeysRequest) (*peerpb.KeysResponse, error) {
-	replica, err := s.reconciler(ctx, r.GetRole())
+	replica, err := s.c.replica(ctx, r.GetRole())
 	if err != nil {
 		return nil, err
 	}
-	return replica.Keys(ctx, r)
+	if !r.GetByContent() {
+		return nil, errOlderCaller
+	}
+	response, err := replica.Keys(ctx, r)
+	if response != nil {
+		response.ByContent = true // see release.go
+	}
+	return response, err
 }
 
 // Spans implements peerpb.ReconcilerServer.
 func (s reconcilerServer) Spans(ctx context.Context, r *peerpb.SpansRequest) (*peerpb.SpansResponse, error) {
-	replica, err := s.reconciler(ctx, r.GetRole())
+	replica, err := s.c.replica(ctx, r.GetRole())
 	if err != nil {
 		return nil, err
+	}
+	if !r.GetByContent() {
+		return nil, errOlderCaller
 	}
 	return replica.Spans(ctx, r)
 }

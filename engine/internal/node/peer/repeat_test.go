@@ -30,6 +30,7 @@ func (c brittleConn) Write(p []byte) (int, error) {
 
 // countingReplica counts its calls, and ends them with an error unless that is nil.
 type countingReplica struct {
+	Replica
 	calls atomic.Int32
 	err   error
 }
@@ -39,7 +40,7 @@ func (r *countingReplica) Query(_ context.Context, q *query.Request) (*query.Res
 	return response(q), r.err
 }
 
-func (r *countingReplica) Push(context.Context, string, []byte, time.Time) error {
+func (r *countingReplica) Push(context.Context, string, []byte, time.Time, *query.Placement) error {
 	r.calls.Add(1)
 	return r.err
 }
@@ -53,7 +54,7 @@ func TestOnlyABrokenConnectionRepeatsACall(t *testing.T) {
 		return err
 	}
 	push := func(c *Client, addr string) error {
-		return c.Push(t.Context(), addr, RoleIngester, tenant, nil, time.Now())
+		return c.Push(t.Context(), addr, RoleIngester, tenant, nil, time.Now(), nil)
 	}
 	generate := func(c *Client, addr string) error { return c.PushSpans(t.Context(), addr, tenant, nil) }
 	for name, c := range map[string]struct {
@@ -71,12 +72,12 @@ func TestOnlyABrokenConnectionRepeatsACall(t *testing.T) {
 	} {
 		replica, breaks := &countingReplica{err: c.nodeErr}, new(atomic.Int32)
 		breaks.Store(c.breaks)
-		client, addr := serve(t, map[Role]Replica{RoleIngester: replica}, nil)
-		client.SetCompression(Compression{PlainIngesters: true, PlainGenerators: true})
-		client.DialWith(func(ctx context.Context, addr string) (net.Conn, error) {
+		_, addr := serve(t, map[Role]Replica{RoleIngester: replica}, nil)
+		dial := func(ctx context.Context, addr string) (net.Conn, error) {
 			conn, err := new(net.Dialer).DialContext(ctx, "tcp", addr)
 			return brittleConn{conn, tenant, breaks}, err
-		})
+		}
+		client := newTestClient(t, Config{Compression: Compression{PlainIngesters: true, PlainGenerators: true}, Dial: dial})
 		if err := c.call(client, addr); status.Code(err) != c.want || replica.calls.Load() != c.wantCalls {
 			t.Errorf("%s: got %v after %d calls of the replica, want %s after %d",
 				name, err, replica.calls.Load(), c.want, c.wantCalls)

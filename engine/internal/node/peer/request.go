@@ -14,28 +14,19 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/query/metrics"
 	"github.com/ringctl/ringctl/engine/internal/query/search"
 	"github.com/ringctl/ringctl/engine/internal/query/tags"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
-// Every request has the lowest version that evaluates it correctly. Add one when a node that ignores a new field, or knows
-// an older meaning of one, would return a wrong result. Such a node then refuses the request, and the caller treats it as a
-// node that is down. Responses have the version of the request.
-const (
-	protocolVersion = 1
-	latestVersion   = 2 // ordered searches and deletions
-)
-
-func versionOf(q *query.Request) uint32 {
-	if q.Deletions != "" || q.Search != nil && q.Search.Order != "" {
-		return latestVersion
-	}
-	return protocolVersion
-}
+// protocolVersion is in every request. Raise it when a node that ignores a new field, or knows an older meaning of one,
+// would return a wrong result. Such a node then refuses the request, and the caller treats it as a node that is down.
+// Responses have the version of the request.
+const protocolVersion = 2
 
 // checkVersion refuses requests of later releases that this one cannot evaluate correctly.
 func checkVersion(version uint32) error {
-	if version > latestVersion {
-		return status.Errorf(codes.FailedPrecondition, "the request needs protocol version %d, this node supports %d: upgrade it to the release of the other nodes", version, latestVersion)
+	if version > protocolVersion {
+		return status.Errorf(codes.FailedPrecondition, "the request needs protocol version %d, this node supports %d: upgrade it to the release of the other nodes", version, protocolVersion)
 	}
 	return nil
 }
@@ -50,9 +41,9 @@ func encodeJob(job *query.Job) *peerpb.JobRequest {
 // encodeRequest returns the message for a request to a component.
 func encodeRequest(q *query.Request, role Role) *peerpb.QueryRequest {
 	r := &peerpb.QueryRequest{
-		Version: versionOf(q), Role: role, Tenant: q.Tenant, Deletions: q.Deletions,
+		Version: protocolVersion, Role: role, Tenant: q.Tenant, Deletions: q.Deletions,
 		ExcludedBlocks: q.ExcludedBlocks, RecentBlocks: q.RecentBlocks, BoundaryBlocks: q.BoundaryBlocks, WholeTraces: q.WholeTraces, Confirm: q.Confirm, View: q.View,
-		ViewTime: q.ViewTime, Split: encodeSplit(q.Split), Waits: uint32(q.Waits), MaxTraceBytes: int64(q.MaxTraceBytes),
+		ViewTime: q.ViewTime, Split: encodeSplit(q.Split), MaxTraceBytes: int64(q.MaxTraceBytes),
 		Inputs:    mapValues(q.Inputs, func(ids []string) *peerpb.BlockList { return &peerpb.BlockList{Ids: ids} }),
 		OwnBlocks: q.OwnBlocks, Placement: encodePlacement(q.Placement), Late: encodeLateCheck(q.Late),
 		MayDecline: q.MayDecline, Open: encodeOpenCheck(q.Open), Locate: joinIDs(q.Locate), Disk: q.Disk,
@@ -109,7 +100,7 @@ func decodeRequest(r *peerpb.QueryRequest) (*query.Request, error) {
 	q := &query.Request{
 		Tenant: r.GetTenant(), ExcludedBlocks: r.GetExcludedBlocks(), RecentBlocks: r.GetRecentBlocks(),
 		BoundaryBlocks: r.GetBoundaryBlocks(), WholeTraces: r.GetWholeTraces(), Confirm: r.GetConfirm(), View: r.GetView(),
-		ViewTime: r.GetViewTime(), Deletions: r.GetDeletions(), Waits: query.Waits(r.GetWaits()),
+		ViewTime: r.GetViewTime(), Deletions: r.GetDeletions(),
 		MaxTraceBytes: int(r.GetMaxTraceBytes()), Inputs: mapValues(r.GetInputs(), (*peerpb.BlockList).GetIds),
 		OwnBlocks: r.GetOwnBlocks(), Placement: decodePlacement(r.GetPlacement()), Late: decodeLateCheck(r.GetLate()),
 		MayDecline: r.GetMayDecline(), Open: decodeOpenCheck(r.GetOpen()), Disk: r.GetDisk(),
@@ -231,7 +222,7 @@ func decodePosition(p *peerpb.Position) (*search.Position, error) {
 func validText(s string) string { return strings.ToValidUTF8(s, "\uFFFD") }
 
 // encodeTokens keeps the difference between nil, all tokens, and an empty list, none.
-func encodeTokens(list []dedup.TokenRange) *peerpb.TokenRanges {
+func encodeTokens(list []ring.TokenRange) *peerpb.TokenRanges {
 	if list == nil {
 		return nil
 	}
@@ -242,16 +233,16 @@ func encodeTokens(list []dedup.TokenRange) *peerpb.TokenRanges {
 	return out
 }
 
-func decodeTokens(r *peerpb.TokenRanges) ([]dedup.TokenRange, error) {
+func decodeTokens(r *peerpb.TokenRanges) ([]ring.TokenRange, error) {
 	if r == nil {
 		return nil, nil
 	}
 	if len(r.GetFirst()) != len(r.GetLast()) {
 		return nil, status.Error(codes.InvalidArgument, "token range without an end")
 	}
-	out := make([]dedup.TokenRange, len(r.GetFirst()))
+	out := make([]ring.TokenRange, len(r.GetFirst()))
 	for i, first := range r.GetFirst() {
-		out[i] = dedup.TokenRange{First: first, Last: r.GetLast()[i]}
+		out[i] = ring.TokenRange{First: first, Last: r.GetLast()[i]}
 	}
 	return out, nil
 }

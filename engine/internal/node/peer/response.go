@@ -27,8 +27,8 @@ func encodeResponse(r *query.Response, mem *budget.Budget) (*peerpb.QueryRespons
 	if err := mem.Take(r.Size()); err != nil {
 		return nil, StatusOf(err)
 	}
-	out := &peerpb.QueryResponse{Incomplete: validText(r.Incomplete), Missing: validTexts(r.Missing)}
-	out.IncompleteCode, out.Gaps = uint32(r.IncompleteCode), encodeGaps(r.Missing, r.Lacks)
+	out := &peerpb.QueryResponse{Incomplete: validText(r.Incomplete.Text), IncompleteCode: uint32(r.Incomplete.Code)}
+	out.Missing, out.Gaps = encodeGaps(r.Missing)
 	out.Split, out.Holds, out.OwnBlocks = encodeSplitReport(r.Split), r.Holds, r.OwnBlocks
 	out.FewestCopies, out.SoleHolders = uint32(r.FewestCopies), r.SoleHolders
 	out.Declined = encodeTokens(r.Declined)
@@ -67,8 +67,8 @@ func decodeResponse(ctx context.Context, q *query.Request, r *peerpb.QueryRespon
 	if err != nil {
 		return nil, status.Errorf(codes.Internal, "malformed response: %v", err)
 	}
-	out.Missing, out.Lacks = r.GetMissing(), decodeGaps(r.GetMissing(), r.GetGaps())
-	out.Incomplete, out.IncompleteCode = r.GetIncomplete(), gap.Code(r.GetIncompleteCode())
+	out.Missing = decodeGaps(r.GetMissing(), r.GetGaps())
+	out.Incomplete = gap.Gap{Code: gap.Code(r.GetIncompleteCode()), Text: r.GetIncomplete()}
 	out.Holds, out.OwnBlocks, out.FewestCopies = r.GetHolds(), r.GetOwnBlocks(), int(r.GetFewestCopies())
 	out.SoleHolders = r.GetSoleHolders()
 	for _, t := range r.GetLate() {
@@ -128,14 +128,6 @@ func list[T any](n int) []T {
 	return make([]T, n)
 }
 
-func validTexts(texts []string) []string {
-	var out []string
-	for _, s := range texts {
-		out = append(out, validText(s))
-	}
-	return out
-}
-
 func encodeStats(s *eval.Stats) *peerpb.Stats {
 	return &peerpb.Stats{Traces: s.Traces, Spans: s.Spans, Bytes: s.Bytes, Reads: s.Reads, Segments: s.Segments, Skipped: s.Skipped}
 }
@@ -182,8 +174,8 @@ func (n names) of(b []byte) string {
 }
 
 func encodeSearchResult(r *search.Result) *peerpb.SearchResult {
-	out := &peerpb.SearchResult{Stats: encodeStats(&r.Stats), Partial: validTexts(r.Partial), Traces: make([]*peerpb.TraceResult, len(r.Traces))}
-	out.Gaps = encodeGaps(r.Partial, r.Lacks)
+	out := &peerpb.SearchResult{Stats: encodeStats(&r.Stats), Traces: make([]*peerpb.TraceResult, len(r.Traces))}
+	out.Partial, out.Gaps = encodeGaps(r.Partial)
 	for i := range r.Traces {
 		t := &r.Traces[i]
 		m := &peerpb.TraceResult{
@@ -211,8 +203,8 @@ func encodeSpanSet(s *search.SpanSet) *peerpb.SpanSet {
 }
 
 func decodeSearchResult(m *peerpb.SearchResult) (*search.Result, error) {
-	out := &search.Result{Stats: decodeStats(m.GetStats()), Partial: m.GetPartial(), Traces: list[search.Trace](len(m.GetTraces()))}
-	out.Lacks = decodeGaps(out.Partial, m.GetGaps())
+	out := &search.Result{Stats: decodeStats(m.GetStats()), Traces: list[search.Trace](len(m.GetTraces()))}
+	out.Partial = decodeGaps(m.GetPartial(), m.GetGaps())
 	all := names{}
 	for i, t := range m.GetTraces() {
 		if len(t.GetId()) != len(trace.ID{}) {
@@ -243,8 +235,8 @@ func decodeSpanSet(s *peerpb.SpanSet, all names) search.SpanSet {
 }
 
 func encodeTagsResult(r *tags.Result) *peerpb.TagsResult {
-	out := &peerpb.TagsResult{Cut: r.Cut, Limit: int64(r.Limit), MaxBytes: int64(r.MaxBytes), Stats: encodeStats(&r.Stats), Partial: validTexts(r.Partial)}
-	out.Gaps = encodeGaps(r.Partial, r.Lacks)
+	out := &peerpb.TagsResult{Cut: r.Cut, Limit: int64(r.Limit), MaxBytes: int64(r.MaxBytes), Stats: encodeStats(&r.Stats)}
+	out.Partial, out.Gaps = encodeGaps(r.Partial)
 	for _, s := range r.Scopes {
 		keys := make([][]byte, len(s.Tags))
 		for i, t := range s.Tags {
@@ -256,8 +248,8 @@ func encodeTagsResult(r *tags.Result) *peerpb.TagsResult {
 }
 
 func decodeTagsResult(m *peerpb.TagsResult) (*tags.Result, error) {
-	out := &tags.Result{Cut: m.GetCut(), Limit: int(max(0, m.GetLimit())), MaxBytes: int(max(0, m.GetMaxBytes())), Stats: decodeStats(m.GetStats()), Partial: m.GetPartial()}
-	out.Lacks = decodeGaps(out.Partial, m.GetGaps())
+	out := &tags.Result{Cut: m.GetCut(), Limit: int(max(0, m.GetLimit())), MaxBytes: int(max(0, m.GetMaxBytes())), Stats: decodeStats(m.GetStats())}
+	out.Partial = decodeGaps(m.GetPartial(), m.GetGaps())
 	for _, s := range m.GetScopes() {
 		scope := columnar.Scope(s.GetScope())
 		if s.GetScope() > 255 || !scope.Valid() {
@@ -274,10 +266,10 @@ func decodeTagsResult(m *peerpb.TagsResult) (*tags.Result, error) {
 
 func encodeTagValuesResult(r *tags.ValuesResult) *peerpb.TagValuesResult {
 	out := &peerpb.TagValuesResult{
-		Cut: r.Cut, Limit: int64(r.Limit), MaxBytes: int64(r.MaxBytes), Stats: encodeStats(&r.Stats), Partial: validTexts(r.Partial),
+		Cut: r.Cut, Limit: int64(r.Limit), MaxBytes: int64(r.MaxBytes), Stats: encodeStats(&r.Stats),
 		Values: make([]*peerpb.TagValue, len(r.Values)),
 	}
-	out.Gaps = encodeGaps(r.Partial, r.Lacks)
+	out.Partial, out.Gaps = encodeGaps(r.Partial)
 	for i := range r.Values {
 		out.Values[i] = encodeTagValue(&r.Values[i])
 	}
@@ -293,10 +285,10 @@ func encodeTagValue(v *tags.Value) *peerpb.TagValue {
 
 func decodeTagValuesResult(m *peerpb.TagValuesResult) (*tags.ValuesResult, error) {
 	out := &tags.ValuesResult{
-		Cut: m.GetCut(), Limit: int(max(0, m.GetLimit())), MaxBytes: int(max(0, m.GetMaxBytes())), Stats: decodeStats(m.GetStats()), Partial: m.GetPartial(),
+		Cut: m.GetCut(), Limit: int(max(0, m.GetLimit())), MaxBytes: int(max(0, m.GetMaxBytes())), Stats: decodeStats(m.GetStats()),
 		Values: list[tags.Value](len(m.GetValues())),
 	}
-	out.Lacks = decodeGaps(out.Partial, m.GetGaps())
+	out.Partial = decodeGaps(m.GetPartial(), m.GetGaps())
 	var err error
 	for i, v := range m.GetValues() {
 		if out.Values[i], err = decodeTagValue(v); err != nil {

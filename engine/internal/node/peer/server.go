@@ -98,8 +98,8 @@ func (s replicaServer) Push(ctx context.Context, r *peerpb.PushRequest) (*peerpb
 	if err != nil {
 		return nil, err
 	}
-	ctx = PlacedBy(ctx, decodePlacement(r.GetPlacement()))
-	return &peerpb.PushResponse{}, replica.Push(ctx, r.GetTenant(), r.GetOtlp(), time.Unix(0, r.GetReceived()))
+	received, by := time.Unix(0, r.GetReceived()), decodePlacement(r.GetPlacement())
+	return &peerpb.PushResponse{}, replica.Push(ctx, r.GetTenant(), r.GetOtlp(), received, by)
 }
 
 // Query implements peerpb.ReplicaServer.
@@ -127,7 +127,7 @@ func (s querierServer) RunJob(ctx context.Context, r *peerpb.JobRequest) (*peerp
 	})
 }
 
-// serveQuery runs a request from another node within the memory set by [Client.Bound].
+// serveQuery runs a request from another node within the memory of [Config].
 func (c *Client) serveQuery(ctx context.Context, r *peerpb.QueryRequest, run func(context.Context, *query.Request) (*query.Response, error)) (*peerpb.QueryResponse, error) {
 	q, err := decodeRequest(r)
 	if err != nil {

@@ -61,7 +61,7 @@ func TestSilentNode(t *testing.T) {
 	n := &network{Listener: l}
 	defer l.Close()
 	go n.forward(addr)
-	c := NewClient(nil)
+	c := NewClient(Config{})
 	defer c.Close()
 	ask := func() error {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)

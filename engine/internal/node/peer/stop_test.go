@@ -10,12 +10,11 @@ import (
 
 func TestAStoppedClientOpensNoConnection(t *testing.T) {
 	const addr = "127.0.0.1:0"
-	c := NewClient(nil)
-	c.CallQueriersWith(nil)
+	c := NewClient(Config{QuerierTLS: withoutTLS})
 	if err := c.Stop(); err != nil {
 		t.Fatal(err)
 	}
-	pushErr := c.Push(t.Context(), addr, RoleIngester, "t", nil, time.Now())
+	pushErr := c.Push(t.Context(), addr, RoleIngester, "t", nil, time.Now(), nil)
 	_, jobErr := c.RunJob(t.Context(), addr, &query.Job{Request: *requests()["search"]})
 	if !errors.Is(pushErr, errStopped) || !errors.Is(jobErr, errStopped) {
 		t.Errorf("got the errors %v and %v, want %v", pushErr, jobErr, errStopped)

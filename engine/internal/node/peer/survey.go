@@ -3,17 +3,8 @@ package peer
 import (
 	"context"
 
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
-
 	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
 )
-
-// surveyor is a [Replica] that takes part in surveys.
-type surveyor interface {
-	Survey(ctx context.Context, r *peerpb.SurveyRequest) (*peerpb.SurveyResponse, error)
-	Sums(ctx context.Context, r *peerpb.SumsRequest) (*peerpb.SumsResponse, error)
-}
 
 type ticketKey struct{}
 
@@ -54,21 +45,9 @@ type surveyorServer struct {
 	c *Client
 }
 
-func (s surveyorServer) surveyor(ctx context.Context, role Role) (surveyor, error) {
-	replica, err := s.c.replica(ctx, role)
-	if err != nil {
-		return nil, err
-	}
-	r, ok := replica.(surveyor)
-	if !ok {
-		return nil, status.Errorf(codes.Unimplemented, "role %s takes no part in surveys", role)
-	}
-	return r, nil
-}
-
 // Survey implements peerpb.SurveyorServer.
 func (s surveyorServer) Survey(ctx context.Context, r *peerpb.SurveyRequest) (*peerpb.SurveyResponse, error) {
-	replica, err := s.surveyor(ctx, r.GetRole())
+	replica, err := s.c.replica(ctx, r.GetRole())
 	if err != nil {
 		return nil, err
 	}
@@ -77,7 +56,7 @@ func (s surveyorServer) Survey(ctx context.Context, r *peerpb.SurveyRequest) (*p
 
 // Sums implements peerpb.SurveyorServer.
 func (s surveyorServer) Sums(ctx context.Context, r *peerpb.SumsRequest) (*peerpb.SumsResponse, error) {
-	replica, err := s.surveyor(ctx, r.GetRole())
+	replica, err := s.c.replica(ctx, r.GetRole())
 	if err != nil {
 		return nil, err
 	}

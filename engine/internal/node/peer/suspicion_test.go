@@ -36,7 +36,7 @@ func TestASuspicionEndsWhenTheNodeResponds(t *testing.T) {
 	n := &network{Listener: l}
 	n.mu.Lock()
 	go n.forward(addr)
-	c := NewClient(nil)
+	c := NewClient(Config{})
 	defer c.Close()
 
 	notices := make(chan bool, 2)

@@ -17,7 +17,7 @@ import (
 	"github.com/ringctl/ringctl/internal/cluster/traffic"
 )
 
-// zoneKey is the trailer in which a node names its zone. Earlier releases send none.
+// zoneKey is the trailer in which a node names its zone.
 const zoneKey = "tempod-zone-bin"
 
 // purposes has the purpose of each method. Any other method has the purpose [traffic.Other].
@@ -33,14 +33,7 @@ var purposes = map[string]traffic.Purpose{
 	peerpb.Reconciler_Spans_FullMethodName:           traffic.Repair,
 }
 
-// SetMeter makes the client count the bytes of its calls. Call it before the first call and before [Client.NameZone].
-//
-// Not for use outside this module.
-func (c *Client) SetMeter(m *traffic.Meter) { c.wire.meter = m }
-
 // NameZone returns an option with which a server names the zone of the meter in its responses.
-//
-// Not for use outside this module.
 func (c *Client) NameZone() grpc.ServerOption {
 	zone := c.wire.meter.Zone()
 	if zone == "" {

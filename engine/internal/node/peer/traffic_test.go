@@ -30,10 +30,9 @@ func countedBytes(t *testing.T, reg *prometheus.Registry) map[string]int {
 
 func TestBytesAreCountedByPurposeAndZone(t *testing.T) {
 	for zone, relation := range map[string]string{"a": "same", "b": "other", "": "unknown"} {
-		c, s, reg := newTestClient(t), &site{node: NewClient(nil)}, prometheus.NewRegistry()
-		c.SetMeter(traffic.NewMeter("a", reg))
-		c.SetCompression(Compression{PlainIngesters: true, PlainGenerators: true})
-		s.node.SetMeter(traffic.NewMeter(zone, prometheus.NewRegistry()))
+		reg, plain := prometheus.NewRegistry(), Compression{PlainIngesters: true, PlainGenerators: true}
+		c := newTestClient(t, Config{Meter: traffic.NewMeter("a", reg), Compression: plain})
+		s := &site{node: NewClient(Config{Meter: traffic.NewMeter(zone, prometheus.NewRegistry())})}
 		s.start(t, c, false)
 		calls := largeCalls(t.Context(), c, s.addr)
 		onTheWire := map[string]int{

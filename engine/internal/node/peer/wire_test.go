@@ -20,6 +20,8 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/query/querytest"
 	"github.com/ringctl/ringctl/engine/internal/query/search"
 	"github.com/ringctl/ringctl/engine/internal/query/tags"
+	"github.com/ringctl/ringctl/engine/internal/support/gap"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
@@ -29,22 +31,22 @@ func requests() map[string]*query.Request {
 	id := trace.ID{1, 2, 3}
 	with := func(q query.Request) *query.Request {
 		q.Tenant, q.ExcludedBlocks, q.View, q.ViewTime = "team-a", []string{"b1", "b2"}, 1<<63, 1<<40
-		q.Waits, q.MaxTraceBytes, q.MayDecline = query.WaitsCovered, 5_000_000, true
+		q.MaxTraceBytes, q.MayDecline = 5_000_000, true
 		q.Inputs, q.OwnBlocks = map[string][]string{"b": {"c", "d"}}, []string{"e"}
 		return &q
 	}
-	tokens := []dedup.TokenRange{{First: 0, Last: 5}, {First: 9, Last: ^uint32(0)}}
-	traces := &tags.Traces{Tenant: "team-a", Tokens: tokens, RecentBlockTokens: tokens[1:], IDs: dedup.DivideIDs(3)[1]}
+	tokens := []ring.TokenRange{{First: 0, Last: 5}, {First: 9, Last: ^uint32(0)}}
+	traces := &tags.Traces{Tenant: "team-a", Tokens: tokens, RecentBlockTokens: tokens[1:], IDs: dedup.DivideStoredIDs(3, nil)[1]}
 	return map[string]*query.Request{
 		"tags of traces":   with(query.Request{Tags: &tags.Request{Traces: traces}}),
 		"values of traces": with(query.Request{TagValues: &tags.ValuesRequest{Tag: "rootName", Traces: traces}}),
 
 		"trace": with(query.Request{TraceID: &id}),
 		"search": with(query.Request{Search: &search.Request{
-			Query: `{ .a = "ü" }`, Start: 1, End: 1 << 60, Limit: 7, SpansPerSet: 3, Tenant: "team-a", Tokens: tokens, IDs: dedup.DivideIDs(3)[1], SkipServices: true, SpanKeys: true,
+			Query: `{ .a = "ü" }`, Start: 1, End: 1 << 60, Limit: 7, SpansPerSet: 3, Tenant: "team-a", Tokens: tokens, IDs: dedup.DivideStoredIDs(3, nil)[1], SkipServices: true, SpanKeys: true,
 		}}),
 		"whole traces": with(query.Request{
-			Search:      &search.Request{Query: "{ } >> { }", Tenant: "team-a", RecentBlockTokens: []dedup.TokenRange{}}, // none, not all
+			Search:      &search.Request{Query: "{ } >> { }", Tenant: "team-a", RecentBlockTokens: []ring.TokenRange{}}, // none, not all
 			WholeTraces: true, RecentBlocks: []string{"b3"}, BoundaryBlocks: []string{"b4", "b5"},
 			Open:   &query.OpenCheck{Within: query.Times{Start: 1, End: 2}, HeldBefore: 3, BlocksBefore: 4, LeaveOut: true},
 			Locate: []trace.ID{{1}, {2}},
@@ -60,13 +62,13 @@ func requests() map[string]*query.Request {
 
 // response returns a response to q with every field set.
 func response(q *query.Request) *query.Response {
-	r := &query.Response{Missing: []string{"block b7: gone"}, Incomplete: "not yet"}
-	r.Declined = []dedup.TokenRange{{First: 3, Last: 8}}
+	r := &query.Response{Missing: []gap.Gap{{Text: "block b7: gone"}}, Incomplete: gap.Gap{Text: "not yet"}}
+	r.Declined = []ring.TokenRange{{First: 3, Last: 8}}
 	r.Open = query.OpenTraces{Held: []trace.ID{{1}, {2}}, InBlocks: []trace.ID{{3}}}
 	if q.Locate != nil {
 		r.Located = map[string][]trace.ID{"b4": q.Locate}
 	}
-	stats, partial := eval.Stats{Traces: 1, Spans: 2, Bytes: 3, Reads: 4, Segments: 5, Skipped: 6}, []string{"block b1: gone"}
+	stats, partial := eval.Stats{Traces: 1, Spans: 2, Bytes: 3, Reads: 4, Segments: 5, Skipped: 6}, []gap.Gap{{Text: "block b1: gone"}}
 	labels := []eval.Attribute{{Key: "k", Value: trace.StringValue([]byte("v"))}}
 	switch {
 	case q.Search != nil:
@@ -124,7 +126,7 @@ func TestResultsSurviveTheWire(t *testing.T) {
 		r := rand.New(rand.NewSource(seed))
 		for range 40 {
 			req := &query.Request{Search: &search.Request{Query: querytest.RandomQuery(r), Limit: 100}}
-			if res, err := search.Run(t.Context(), sources, *req.Search); err == nil {
+			if res, err := querytest.RunSearch(t.Context(), sources, *req.Search); err == nil {
 				got := roundTrip(t, req, &query.Response{Search: res})
 				if got, want := fmt.Sprintf("%+v", got.Search.Traces), fmt.Sprintf("%+v", res.Traces); got != want {
 					t.Errorf("%s\n got %s\nwant %s", req.Search.Query, got, want)
@@ -136,7 +138,7 @@ func TestResultsSurviveTheWire(t *testing.T) {
 			if err != nil {
 				continue
 			}
-			if res, err := metrics.Run(t.Context(), sources, *req.Metrics); err == nil {
+			if res, err := querytest.RunMetrics(t.Context(), sources, *req.Metrics); err == nil {
 				got := roundTrip(t, req, &query.Response{Metrics: res})
 				want := querytest.Series(t, plan, res)
 				if got, want := fmt.Sprintf("%+v", querytest.Series(t, plan, got.Metrics)), fmt.Sprintf("%+v", want); got != want {

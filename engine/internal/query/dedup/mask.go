@@ -11,6 +11,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
@@ -66,15 +67,15 @@ func (c *divider) maskTo(ctx context.Context, p *segment, tokens tokenSet, range
 }
 
 // tokenSet is a list of ascending ranges that do not touch.
-type tokenSet []TokenRange
+type tokenSet []ring.TokenRange
 
 // newTokenSet returns the union of ranges; nil stays nil.
-func newTokenSet(ranges []TokenRange) tokenSet {
+func newTokenSet(ranges []ring.TokenRange) tokenSet {
 	if ranges == nil {
 		return nil
 	}
 	sorted := slices.Clone(ranges)
-	slices.SortFunc(sorted, func(a, b TokenRange) int { return cmp.Compare(a.First, b.First) })
+	slices.SortFunc(sorted, func(a, b ring.TokenRange) int { return cmp.Compare(a.First, b.First) })
 	set := tokenSet{}
 	for _, r := range sorted {
 		if n := len(set); n > 0 && uint64(r.First) <= uint64(set[n-1].Last)+1 {
@@ -101,9 +102,9 @@ func (s tokenSet) has(token uint32) bool {
 }
 
 // HasToken returns a function that reports whether one of the ranges has a token.
-func HasToken(ranges []TokenRange) func(token uint32) bool { return newTokenSet(ranges).has }
+func HasToken(ranges []ring.TokenRange) func(token uint32) bool { return newTokenSet(ranges).has }
 
 // HasAllTokens reports whether the ranges leave out no token; nil stands for all.
-func HasAllTokens(ranges []TokenRange) bool {
+func HasAllTokens(ranges []ring.TokenRange) bool {
 	return ranges == nil || slices.Equal(newTokenSet(ranges), tokenSet{{Last: math.MaxUint32}})
 }

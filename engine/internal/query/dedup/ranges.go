@@ -99,18 +99,15 @@ func inIDs(ranges []IDRange, id trace.ID) bool {
 	return ranges == nil || (len(rest) > 0 && compareIDs(rest[0].First, id) <= 0)
 }
 
-// DivideIDs divides all trace ids into n shares of similar size. Ids of 64 bits, whose upper half is zero, are divided
-// by their lower half.
-func DivideIDs(n int) [][]IDRange { return DivideStoredIDs(n, nil) }
-
 // StoredIDs describes a block. The zero range stands for an unknown one.
 type StoredIDs struct {
 	IDRange
 	Bytes int64
 }
 
-// DivideStoredIDs is [DivideIDs] for the ids of some blocks. Those of AWS X-Ray and Datadog begin with the time, so
-// they would all lie in one share.
+// DivideStoredIDs divides all trace ids into n shares of similar size. Ids of 64 bits, whose upper half is zero, are
+// divided by their lower half. The ids of AWS X-Ray and Datadog begin with the time, so they would all lie in one
+// share; the blocks, which may be nil, tell where such ids lie.
 func DivideStoredIDs(n int, blocks []StoredIDs) [][]IDRange {
 	bound := func(i int) uint64 { return uint64(i) * (^uint64(0) / uint64(n)) }
 	upperBound := bound
@@ -170,6 +167,3 @@ func narrowBounds(n int, blocks []StoredIDs) []uint64 {
 }
 
 func compareIDs(a, b trace.ID) int { return bytes.Compare(a[:], b[:]) }
-
-// TokenRange contains the ring tokens from First to Last, both included.
-type TokenRange struct{ First, Last uint32 }

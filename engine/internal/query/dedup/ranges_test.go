@@ -8,6 +8,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
@@ -40,7 +41,7 @@ func TestSharesOfStoredIDsAreBalanced(t *testing.T) {
 				t.Errorf("%s: got %d traces in share %d, want about 2000", name, len(own), i)
 			}
 		}
-		if name == "random" && !reflect.DeepEqual(shares, DivideIDs(5)) {
+		if name == "random" && !reflect.DeepEqual(shares, DivideStoredIDs(5, nil)) {
 			t.Errorf("got %v for random ids, want the fixed bounds", shares)
 		}
 	}
@@ -69,11 +70,11 @@ func TestSharesHaveEachIDOnceWhateverTheBlocksSay(t *testing.T) {
 func TestHasAllTokens(t *testing.T) {
 	const top = ^uint32(0)
 	for _, c := range []struct {
-		ranges []TokenRange
+		ranges []ring.TokenRange
 		want   bool
 	}{
-		{nil, true}, {[]TokenRange{}, false}, {[]TokenRange{{0, top}}, true}, {[]TokenRange{{6, top}, {0, 5}}, true},
-		{[]TokenRange{{0, 5}, {7, top}}, false}, {[]TokenRange{{1, top}}, false}, {[]TokenRange{{0, top}, {3, 4}}, true},
+		{nil, true}, {[]ring.TokenRange{}, false}, {[]ring.TokenRange{{0, top}}, true}, {[]ring.TokenRange{{6, top}, {0, 5}}, true},
+		{[]ring.TokenRange{{0, 5}, {7, top}}, false}, {[]ring.TokenRange{{1, top}}, false}, {[]ring.TokenRange{{0, top}, {3, 4}}, true},
 	} {
 		if got := HasAllTokens(c.ranges); got != c.want {
 			t.Errorf("%v: got %v, want %v", c.ranges, got, c.want)

@@ -9,8 +9,6 @@ import (
 )
 
 // Steps returns the segments and rows that evaluating the units reads, in order.
-//
-// Not for use outside this module.
 func Steps(units []*Unit) (steps []readplan.Step) {
 	for _, u := range units {
 		if u.IsJoined() {
@@ -136,8 +134,6 @@ func isRecentBlock(p *segment) bool { return p.use == UseRecentBlock }
 
 // ReadEarly returns a context in which the first missing column also requests the needs of the newest segments within
 // the times and ids of o, up to a number. Call end after the last unit.
-//
-// Not for use outside this module.
 func ReadEarly(
 	ctx context.Context, sources []columnar.Source, o Options, needs readplan.Needs, most int,
 ) (_ context.Context, end func()) {

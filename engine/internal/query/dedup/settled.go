@@ -60,8 +60,6 @@ const groupsPerComparison = 8
 
 // Copies returns the rows of a block whose spans another block has too. Segments without such rows have no entry.
 // Unlike a query, it fails if anything that it needs is damaged.
-//
-// Not for use outside this module.
 func Copies(ctx context.Context, of, in columnar.Source) (columnar.Hidden, error) {
 	own, others := of.Segments(), in.Segments()
 	c, copies := newDivider(Options{}), columnar.Hidden{}

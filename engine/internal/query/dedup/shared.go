@@ -59,7 +59,7 @@ func (c *divider) findShared(ctx context.Context, segments, byID []*segment, of 
 		}
 		i = end
 	}
-	if err := checkShares(ctx, slices.Concat(groups...)); err != nil {
+	if err := c.checkShares(ctx, slices.Concat(groups...)); err != nil {
 		return 0, err
 	}
 	isKnown := func(group []*segment) bool { return groupSlot(ctx, sharings, group, nil).Has() }

@@ -20,13 +20,6 @@ const (
 	segmentsPerShare = 3
 )
 
-type sharesKey struct{}
-
-// AllowShares returns a context in which dividing a request may fail with a [*SharesError].
-func AllowShares(ctx context.Context) context.Context {
-	return context.WithValue(ctx, sharesKey{}, true)
-}
-
 // SharesError asks for a request to be evaluated in shares of its trace ids.
 type SharesError struct {
 	lasts []trace.ID // of each share, ascending
@@ -38,9 +31,9 @@ func (*SharesError) Error() string { return "too many trace ids to compare at on
 var highestID = trace.ID(bytes.Repeat([]byte{0xff}, len(trace.ID{})))
 
 // checkShares returns a *SharesError if that is allowed, and worthwhile for the segments whose ids are to be compared.
-func checkShares(ctx context.Context, segments []*segment) error {
+func (c *divider) checkShares(ctx context.Context, segments []*segment) error {
 	room := budget.FromContext(ctx).RoomSize()
-	if room == 0 || len(segments) == 0 || ctx.Value(sharesKey{}) == nil {
+	if room == 0 || len(segments) == 0 || !c.AllowShares {
 		return nil
 	}
 	var size int64

@@ -10,6 +10,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/columnar"
 	"github.com/ringctl/ringctl/engine/internal/query/dedup"
 	"github.com/ringctl/ringctl/engine/internal/query/querytest"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/internal/spans/traceql"
 	"github.com/ringctl/ringctl/internal/testing/testsize"
@@ -132,13 +133,13 @@ func (s *scattered) randomRequest(rng *rand.Rand) (sources []columnar.Source, o 
 	case 1:
 		o.Ranker = new(firstThree)
 	case 2:
-		o.IDs = dedup.DivideIDs(2)[rng.IntN(2)]
+		o.IDs = dedup.DivideStoredIDs(2, nil)[rng.IntN(2)]
 	case 3:
 		o.IDs = []dedup.IDRange{{First: s.ids[3], Last: s.ids[3]}, {First: s.ids[9], Last: s.ids[9]}}
 	case 4:
-		o.Tokens = []dedup.TokenRange{{First: 0, Last: 1 << 31}}
+		o.Tokens = []ring.TokenRange{{First: 0, Last: 1 << 31}}
 	case 5:
-		o.RecentBlockTokens = []dedup.TokenRange{{First: 1 << 30, Last: 3 << 30}}
+		o.RecentBlockTokens = []ring.TokenRange{{First: 1 << 30, Last: 3 << 30}}
 		sources[1] = dedup.WithUse(sources[1], dedup.UseRecentBlock)
 	case 6:
 		sources[0] = dedup.WithUse(sources[0], dedup.UseUnlessExcluded)

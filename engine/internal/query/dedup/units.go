@@ -12,6 +12,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/query/internal/planner"
 	"github.com/ringctl/ringctl/engine/internal/support/budget"
 	"github.com/ringctl/ringctl/engine/internal/support/gap"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // Estimated memory, per span.
@@ -102,12 +103,12 @@ func (u *Unit) segment(ctx context.Context) (columnar.Segment, error) {
 // Options selects spans and says how the copies and parts of their traces are combined.
 type Options struct {
 	Tenant     string
-	Tokens     []TokenRange // only traces with these tokens; nil: all
-	IDs        []IDRange    // only traces with these ids; nil: all
-	Start, End int64        // Unix ns; only segments with a span in [Start, End]; 0: open
+	Tokens     []ring.TokenRange // only traces with these tokens; nil: all
+	IDs        []IDRange         // only traces with these ids; nil: all
+	Start, End int64             // Unix ns; only segments with a span in [Start, End]; 0: open
 	// RecentBlockTokens replaces Tokens for sources with [UseRecentBlock]. With JoinTraces, the traces of other sources get
 	// their spans from these as well; without it, spans of other sources count unless a recent block has them too.
-	RecentBlockTokens []TokenRange
+	RecentBlockTokens []ring.TokenRange
 
 	JoinTraces  bool        // evaluate the parts of a trace together; otherwise only count each span once
 	OnlyRoots   bool        // JoinTraces serves only to tell root spans from others, for RootNames and for TraceTimes
@@ -117,6 +118,7 @@ type Options struct {
 	Ranker      Ranker      // the result needs only the traces that it selects; nil: all
 	Run         Runner
 	LazyFields  bool // joined units get [columnar.Info.Fields] only from [eval.Scan.Fields]
+	AllowShares bool // the division may fail with a [*SharesError]
 
 	// These apply with OnlyRoots.
 	RootNames     bool // the request shows or tests the name or the service of each trace's first root
@@ -126,8 +128,6 @@ type Options struct {
 }
 
 // SetUse sets the options that follow from what a request needs of whole traces.
-//
-// Not for use outside this module.
 func (o *Options) SetUse(u planner.TraceUse) {
 	o.JoinTraces, o.OnlyRoots = u != planner.TraceUse{}, !u.Joined
 	o.RootNames, o.TraceTimes, o.NoRootTest = u.RootNames, u.Times, !u.RootTest

@@ -66,12 +66,11 @@ func hiddenOf(s columnar.Source) columnar.Hidden {
 // excluded returns the rows of a segment of a source that are damaged or hidden, or nil. The caller does not change
 // them.
 func excluded(ctx context.Context, s columnar.Source, seg columnar.Segment) columnar.Bitmap {
-	lost, hidden := columnar.Excluded(ctx, seg), hiddenOf(s)[seg]
+	lost, hidden := columnar.DamageFrom(ctx).Lost(seg), hiddenOf(s)[seg]
 	if lost == nil {
 		return hidden
 	}
 	if hidden != nil {
-		lost = lost.Clone()
 		lost.Or(hidden)
 	}
 	return lost

@@ -136,9 +136,6 @@ func (s *Scan) Begin(ctx context.Context, seg columnar.Segment, live columnar.Bi
 		s.tableSets = make(map[tableKey]*codeSet)
 	}
 	s.Memory, s.owed = budget.FromContext(ctx), 0
-	if r, ok := seg.(CachedSegment); ok {
-		seg = r.Segment
-	}
 	s.Context, s.seg, s.Info, s.Len = ctx, seg, seg.Info(), seg.Info().Rows
 	s.traces, s.nested, s.sum, s.roots, s.bitmapsUsed = nil, nil, nil, nil, 0
 	s.traceOfRow = s.traceOfRow[:0]
@@ -162,7 +159,7 @@ func (s *Scan) Rows() columnar.Bitmap {
 }
 
 // NearHidden reports whether the dictionaries, tables and fields of the segment may have values of hidden rows.
-func (s *Scan) NearHidden() bool { return s.nearHidden || columnar.HiddenFrom(s.Context)[s.seg] != nil }
+func (s *Scan) NearHidden() bool { return s.nearHidden }
 
 // SetNearHidden makes NearHidden true until the next Begin.
 func (s *Scan) SetNearHidden() { s.nearHidden = true }

@@ -65,9 +65,6 @@ func valueOf(v *trace.Value) Value {
 	return Value{Set: true, Raw: trace.AppendValue(nil, v)}
 }
 
-// ValueOf returns the value of a stored attribute.
-func ValueOf(v trace.Value) Value { return valueOf(&v) }
-
 // elements returns the values of an array if all have the same comparable type.
 func elements(v *trace.Value) (elem []Value, ok bool) {
 	for e, err := range v.Elements() {

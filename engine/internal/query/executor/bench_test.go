@@ -14,12 +14,12 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/bucket/local"
 	"github.com/ringctl/ringctl/engine/internal/columnar"
 	"github.com/ringctl/ringctl/engine/internal/query"
-	"github.com/ringctl/ringctl/engine/internal/query/dedup"
 	"github.com/ringctl/ringctl/engine/internal/query/executor"
 	"github.com/ringctl/ringctl/engine/internal/query/metrics"
 	"github.com/ringctl/ringctl/engine/internal/query/search"
 	"github.com/ringctl/ringctl/engine/internal/query/tags"
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // BenchmarkRun runs queries on one thread over the blocks in RINGCTL_BENCH_BLOCKS, the blocks directory of a tenant. The best
@@ -56,7 +56,7 @@ func BenchmarkRun(b *testing.B) {
 			best := time.Hour
 			for b.Loop() {
 				began := cpu()
-				if _, err := executor.Run(b.Context(), &q.req, sources, 1); err != nil {
+				if _, err := executor.NewQuery(&q.req, nil, sources).Run(b.Context(), 1); err != nil {
 					b.Fatal(err)
 				}
 				best = min(best, cpu()-began)
@@ -112,7 +112,7 @@ func BenchmarkFirst(b *testing.B) {
 		began := cpu()
 		sources, start, end := openBlocks(b, dir)
 		req := query.Request{Search: &search.Request{Query: `{ resource.service.name = "cart" }`, SpansPerSet: 3, Start: start, End: end}}
-		if _, err := executor.Run(b.Context(), &req, sources, 1); err != nil {
+		if _, err := executor.NewQuery(&req, nil, sources).Run(b.Context(), 1); err != nil {
 			b.Fatal(err)
 		}
 		best = min(best, cpu()-began)
@@ -134,8 +134,8 @@ func BenchmarkFirstShare(b *testing.B) {
 				began := cpu()
 				sources, start, end := openBlocks(b, dir)
 				req := query.Request{Metrics: &metrics.Request{Query: `{ } | rate()`, Start: start, End: end, Step: 15e9}}
-				share := []dedup.TokenRange{{Last: math.MaxUint32 / 100 * percent}}
-				if _, err := executor.Run(b.Context(), req.WithTokens(share, nil), sources, 1); err != nil {
+				share := []ring.TokenRange{{Last: math.MaxUint32 / 100 * percent}}
+				if _, err := executor.NewQuery(req.WithTokens(share, nil), nil, sources).Run(b.Context(), 1); err != nil {
 					b.Fatal(err)
 				}
 				best = min(best, cpu()-began)

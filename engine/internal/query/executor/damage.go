@@ -28,7 +28,7 @@ func withoutDamage(ctx context.Context, evaluate func(context.Context) (*query.R
 			return nil, err
 		}
 		for _, g := range damage.Gaps() {
-			if !slices.Contains(r.Lacks, g) {
+			if !slices.Contains(r.Missing, g) {
 				r.AddGaps(g)
 			}
 		}

@@ -15,6 +15,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/query/search"
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
 	"github.com/ringctl/ringctl/engine/internal/storage/recent"
+	"github.com/ringctl/ringctl/engine/internal/support/gap"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
@@ -74,11 +75,11 @@ func TestDamagedBlock(t *testing.T) {
 			}
 			sources = append(sources, s)
 		}
-		r, err := executor.Run(t.Context(), &query.Request{Search: &search.Request{Query: q, Limit: 1e5}}, sources, 2)
+		r, err := executor.NewQuery(&query.Request{Search: &search.Request{Query: q, Limit: 1e5}}, nil, sources).Run(t.Context(), 2)
 		if err != nil {
 			t.Fatalf("%s: %v", q, err)
 		}
-		return len(r.Search.Traces), append(r.Missing, r.Search.Partial...)
+		return len(r.Search.Traces), gap.Texts(append(r.Missing, r.Search.Partial...))
 	}
 	queries := []string{"{}", "{ .even = true }", "{ .text =~ `.*7` }"}
 	want := map[string]int{}

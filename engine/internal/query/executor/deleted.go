@@ -12,23 +12,15 @@ import (
 	"github.com/ringctl/ringctl/internal/support/panics"
 )
 
-// DeletionSource is a [BlockOpener] that knows the deleted traces.
-type DeletionSource interface {
-	// Deleted returns a function that lists the deleted traces which a source may have, ascending. It knows at least the
-	// deletions of the version.
-	Deleted(ctx context.Context, tenantID, version string) (func(source string) []trace.ID, error)
-}
-
-// deleted is [DeletionSource.Deleted] for the request.
+// deleted is [Blocks.Deleted] for the request.
 func (q *Query) deleted(ctx context.Context) (func(source string) []trace.ID, error) {
 	if q.req.Deletions == "" {
 		return func(string) []trace.ID { return nil }, nil
 	}
-	known, ok := q.blocks.(DeletionSource)
-	if !ok {
+	if q.blocks == nil {
 		return nil, errors.New("the tenant has deleted traces, and this process cannot read their list")
 	}
-	return known.Deleted(ctx, q.req.Tenant, q.req.Deletions)
+	return q.blocks.Deleted(ctx, q.req.Tenant, q.req.Deletions)
 }
 
 // lacksTraces reports whether a block certainly has none of some traces.

@@ -20,9 +20,16 @@ import (
 	"github.com/ringctl/ringctl/internal/support/panics"
 )
 
+// evaluation has the options of evaluate.
+type evaluation struct {
+	counted     summary.Hours // by summaries
+	threads     int
+	allowShares bool // see [dedup.Options]
+}
+
 // evaluate runs a request. Metrics leave out the hours that are counted already.
 func evaluate(
-	ctx context.Context, req *query.Request, sources []columnar.Source, counted summary.Hours, threads int,
+	ctx context.Context, req *query.Request, sources []columnar.Source, o evaluation,
 ) (_ *query.Response, err error) {
 	r := &query.Response{}
 	switch {
@@ -31,9 +38,9 @@ func evaluate(
 		r.Trace, gaps, err = search.LookUpTo(ctx, sources, *req.TraceID, req.MaxTraceBytes)
 		r.AddGaps(gaps...)
 	case req.Search != nil:
-		r.Search, err = runSearch(ctx, *req.Search, sources, threads)
+		r.Search, err = runSearch(ctx, *req.Search, sources, o)
 	case req.Metrics != nil:
-		r.Metrics, err = runMetrics(ctx, *req.Metrics, sources, counted, threads)
+		r.Metrics, err = runMetrics(ctx, *req.Metrics, sources, o)
 	case req.Tags != nil:
 		r.Tags, err = tags.Keys(ctx, sources, *req.Tags)
 	case req.TagValues != nil:
@@ -47,16 +54,19 @@ func evaluate(
 	return r, nil
 }
 
-func runSearch(ctx context.Context, req search.Request, sources []columnar.Source, threads int) (*search.Result, error) {
+func runSearch(
+	ctx context.Context, req search.Request, sources []columnar.Source, o evaluation,
+) (*search.Result, error) {
 	plan, err := search.Prepare(req)
 	if err != nil {
 		return nil, err
 	}
-	return plan.Search(ctx, sources, parallel(threads), func(units []*dedup.Unit) (*search.Result, error) {
+	plan.AllowShares(o.allowShares)
+	return plan.Search(ctx, sources, parallel(o.threads), func(units []*dedup.Unit) (*search.Result, error) {
 		ctx, end := plan.ReadAhead(ctx, units)
 		defer end()
 		res := plan.Collect()
-		err := runUnits(ctx, units, threads, steps[search.Result]{
+		err := runUnits(ctx, units, o.threads, steps[search.Result]{
 			run:    plan.Run,
 			merge:  func(part *search.Result) error { res.Add(part); return nil },
 			size:   res.Size,
@@ -68,23 +78,24 @@ func runSearch(ctx context.Context, req search.Request, sources []columnar.Sourc
 }
 
 func runMetrics(
-	ctx context.Context, req metrics.Request, sources []columnar.Source, counted summary.Hours, threads int,
+	ctx context.Context, req metrics.Request, sources []columnar.Source, o evaluation,
 ) (*metrics.Result, error) {
 	plan, err := metrics.Prepare(req)
 	if err != nil {
 		return nil, err
 	}
-	plan.LeaveOut(counted)
+	plan.LeaveOut(o.counted)
+	plan.AllowShares(o.allowShares)
 	ctx, endEarly := plan.ReadEarly(ctx, sources)
 	defer endEarly()
-	units, err := plan.Units(ctx, sources, parallel(threads))
+	units, err := plan.Units(ctx, sources, parallel(o.threads))
 	if err != nil {
 		return nil, err
 	}
 	ctx, end := plan.ReadAhead(ctx, units)
 	defer end()
 	res := plan.NewSum(ctx)
-	err = runUnits(ctx, units, threads, steps[metrics.Result]{
+	err = runUnits(ctx, units, o.threads, steps[metrics.Result]{
 		run:    res.Run,
 		merge:  func(part *metrics.Result) error { return res.Add(ctx, part) },
 		size:   res.Size,

@@ -22,7 +22,7 @@ func LateInRecentData(ctx context.Context, req *query.Request, held []columnar.S
 }
 
 // LateInRecentBlocks returns [query.Response.Late] for the recent blocks that the request names for that.
-func LateInRecentBlocks(ctx context.Context, req *query.Request, blocks BlockOpener) []query.Times {
+func LateInRecentBlocks(ctx context.Context, req *query.Request, blocks Blocks) []query.Times {
 	if req.Late == nil || len(req.Late.Blocks) == 0 {
 		return nil
 	}

@@ -14,7 +14,7 @@ import (
 )
 
 // Locate runs a job with [query.Request.Locate]. The response names the blocks that could not be read.
-func Locate(ctx context.Context, job *query.Job, blocks BlockOpener) (*query.Response, error) {
+func Locate(ctx context.Context, job *query.Job, blocks Blocks) (*query.Response, error) {
 	q := NewQuery(&job.Request, blocks, nil)
 	found, errs := make([][]trace.ID, len(job.Blocks)), make([]error, len(job.Blocks))
 	_ = parallel(concurrentOpens)(len(job.Blocks), func(i int) error { // an error does not stop the others

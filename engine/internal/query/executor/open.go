@@ -10,6 +10,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/engine/internal/query/dedup"
 	"github.com/ringctl/ringctl/engine/internal/support/gap"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/internal/support/panics"
 )
@@ -51,7 +52,7 @@ func (q *Query) leaveOut(ids []trace.ID) {
 // openTraces returns the open traces of some sources. It lists only the traces that this place evaluates. Another
 // replica may have the root that is missing here, and the trace would then count there and in the job for open traces.
 func (q *Query) openTraces(
-	ctx context.Context, sources []columnar.Source, before int64, tokens []dedup.TokenRange,
+	ctx context.Context, sources []columnar.Source, before int64, tokens []ring.TokenRange,
 ) []trace.ID {
 	lists, errs := make([][]trace.ID, len(sources)), make([]error, len(sources))
 	_ = parallel(concurrentOpens)(len(sources), func(i int) error { // an error does not stop the others

@@ -9,25 +9,29 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/columnar"
 	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/engine/internal/query/dedup"
+	"github.com/ringctl/ringctl/engine/internal/query/summary"
 	"github.com/ringctl/ringctl/engine/internal/support/budget"
 	"github.com/ringctl/ringctl/engine/internal/support/gap"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/internal/support/panics"
 )
 
-// BlockOpener opens blocks of the bucket. It must be safe for concurrent use.
-type BlockOpener interface {
+// Blocks gives a query all that it reads from the bucket. It must be safe for concurrent use.
+type Blocks interface {
 	Open(ctx context.Context, tenantID, id string) (columnar.Source, error)
-}
-
-// TraceOpener is a [BlockOpener] that can open a block for the lookup of one trace at lower cost.
-type TraceOpener interface {
+	// OpenTrace opens a block for the lookup of one trace, which can cost less than Open.
 	OpenTrace(ctx context.Context, tenantID, id string, traceID trace.ID) (columnar.Source, error)
-}
-
-// FieldlessOpener is a [BlockOpener] that can open a block at lower cost if [columnar.Info.Fields] may stay empty.
-type FieldlessOpener interface {
+	// OpenWithoutFields opens a block whose [columnar.Info.Fields] may stay empty, which can cost less than Open.
 	OpenWithoutFields(ctx context.Context, tenantID, id string) (columnar.Source, error)
+	// Deleted returns a function that lists the deleted traces which a source may have, ascending. It knows at least the
+	// deletions of the version.
+	Deleted(ctx context.Context, tenantID, version string) (func(source string) []trace.ID, error)
+
+	OpenSummary(ctx context.Context, tenantID string, name summary.Name) (*summary.Summary, error)
+	// SummaryFailed reports a summary that could not be read.
+	SummaryFailed(tenantID string, name summary.Name, err error)
+	// CountSpans reports the spans of a metrics query, by what has answered for them.
+	CountSpans(summarized, scanned int64)
 }
 
 // Query is the handle of one request in this process. It is not safe for concurrent use.
@@ -43,7 +47,7 @@ type FieldlessOpener interface {
 type Query struct {
 	req     *query.Request
 	fields  bool // see listsFields
-	blocks  BlockOpener
+	blocks  Blocks
 	sources []columnar.Source
 	gaps    []gap.Gap // one for each block that could not be opened
 	errs    []error   // of gaps
@@ -58,9 +62,9 @@ type Query struct {
 	held atomic.Int64 // bytes of the metadata of the blocks
 }
 
-// NewQuery returns the handle of a request, with the sources that are open already, such as recent data. If the request
-// names deletions, blocks must be a [DeletionSource].
-func NewQuery(req *query.Request, blocks BlockOpener, open []columnar.Source) *Query {
+// NewQuery returns the handle of a request, with the sources that are open already, such as recent data. blocks may be
+// nil if the request needs nothing else.
+func NewQuery(req *query.Request, blocks Blocks, open []columnar.Source) *Query {
 	q := &Query{req: req, fields: listsFields(req), blocks: blocks}
 	for _, source := range open {
 		if u, ok := source.(*columnar.Unopened); ok {
@@ -113,11 +117,11 @@ func (q *Query) hold(ctx context.Context, source columnar.Source) error {
 
 func (q *Query) openBlock(ctx context.Context, id string) (_ columnar.Source, err error) {
 	defer panics.Recover(&err)
-	if o, ok := q.blocks.(TraceOpener); ok && q.req.TraceID != nil {
-		return o.OpenTrace(ctx, q.req.Tenant, id, *q.req.TraceID)
+	if q.req.TraceID != nil {
+		return q.blocks.OpenTrace(ctx, q.req.Tenant, id, *q.req.TraceID)
 	}
-	if o, ok := q.blocks.(FieldlessOpener); ok && !q.fields {
-		return o.OpenWithoutFields(ctx, q.req.Tenant, id)
+	if !q.fields {
+		return q.blocks.OpenWithoutFields(ctx, q.req.Tenant, id)
 	}
 	return q.blocks.Open(ctx, q.req.Tenant, id)
 }
@@ -176,20 +180,10 @@ func (q *Query) Run(ctx context.Context, threads int) (_ *query.Response, err er
 	return r, nil
 }
 
-// Run is [Query.Run] over sources that are open already. It refuses a request that names deletions, unless the caller
-// has hidden their rows with [columnar.WithHidden].
-func Run(ctx context.Context, req *query.Request, sources []columnar.Source, threads int) (*query.Response, error) {
-	if req.Deletions != "" && columnar.HiddenFrom(ctx) != nil {
-		req = new(*req)
-		req.Deletions = ""
-	}
-	return NewQuery(req, nil, sources).Run(ctx, threads)
-}
-
 // RunRecent evaluates a request on a replica: over its recent data together with the request's recent blocks, and with
 // the boundary blocks for traces that lie in both.
 func RunRecent(
-	ctx context.Context, req *query.Request, recent []columnar.Source, blocks BlockOpener, threads int,
+	ctx context.Context, req *query.Request, recent []columnar.Source, blocks Blocks, threads int,
 ) (*query.Response, error) {
 	q := NewQuery(req, blocks, recent)
 	use := dedup.UseAll

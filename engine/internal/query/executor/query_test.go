@@ -54,7 +54,7 @@ func TestQueryHidesDeletedTracesAndNamesUnopenedBlocks(t *testing.T) {
 	}
 	blocks := deletingBlocks{memory, traces.IDs[2]}
 	req := &query.Request{Search: &search.Request{Query: "{ }", Limit: 100}, Deletions: "1"}
-	q := executor.NewQuery(req, blocks, nil)
+	q := executor.NewQuery(req, querytest.DeletingBlocks{Blocks: blocks.Open, List: blocks.Deleted}, nil)
 	q.Open(t.Context(), []string{"b", "gone"}, dedup.UseAll)
 	r, err := q.Run(t.Context(), 2)
 	if err != nil {
@@ -65,10 +65,10 @@ func TestQueryHidesDeletedTracesAndNamesUnopenedBlocks(t *testing.T) {
 		t.Errorf("got %d traces (the deleted one: %v), want the %d others", got, shown, want)
 	}
 	want := gap.Gap{Code: gap.Unreadable, Text: "block gone: open: file does not exist", Cause: "file does not exist"}
-	if got := r.AllGaps(); !slices.Equal(got, []gap.Gap{want}) {
+	if got := r.Gaps(); !slices.Equal(got, []gap.Gap{want}) {
 		t.Errorf("got the gaps %#v, want %#v", got, want)
 	}
-	if r, err := executor.Run(t.Context(), req, []columnar.Source{memory}, 1); err == nil {
+	if r, err := executor.NewQuery(req, nil, []columnar.Source{memory}).Run(t.Context(), 1); err == nil {
 		t.Errorf("got %d traces without the list of deletions, want an error", len(r.Search.Traces))
 	}
 }
@@ -91,7 +91,8 @@ func (*megabyteBlocks) MetadataSize() int64          { return 1 << 20 }
 func TestBlocksThatDoNotFitIntoMemoryAreRefused(t *testing.T) {
 	for n, refused := range map[int]bool{250: false, 251: true, 1000: true} {
 		ctx, blocks := budget.NewContext(t.Context(), budget.New(0, "key").WithRoom(100<<20, nil)), new(megabyteBlocks)
-		q := executor.NewQuery(&query.Request{Search: &search.Request{Query: "{}", Limit: 1}}, blocks, nil)
+		q := executor.NewQuery(&query.Request{Search: &search.Request{Query: "{}", Limit: 1}},
+			querytest.Blocks(blocks.Open), nil)
 		q.Open(ctx, make([]string, n), dedup.UseAll)
 		_, err := q.Run(ctx, 1)
 		if (err != nil) != refused || errors.As(err, new(*budget.LimitError)) != refused {

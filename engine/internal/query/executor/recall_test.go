@@ -27,7 +27,7 @@ func TestRecalledBlock(t *testing.T) {
 	run := func(src columnar.Source) (spans float64, r *query.Response) {
 		t.Helper()
 		req := metrics.Request{Query: "{ .even = true } | count_over_time()", Start: 1e18 - int64(time.Minute), End: 1e18 + int64(time.Minute), Step: int64(time.Second)}
-		r, err := executor.Run(t.Context(), &query.Request{Metrics: &req}, []columnar.Source{src}, 1)
+		r, err := executor.NewQuery(&query.Request{Metrics: &req}, nil, []columnar.Source{src}).Run(t.Context(), 1)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -17,6 +17,7 @@ import (
 func evaluateInShares(
 	ctx context.Context, req *query.Request, sources []columnar.Source, counted summary.Hours, threads int,
 ) (*query.Response, error) {
+	o := evaluation{counted: counted, threads: threads}
 	var ids []dedup.IDRange
 	switch {
 	case req.Search != nil:
@@ -24,11 +25,11 @@ func evaluateInShares(
 	case req.Metrics != nil:
 		ids = req.Metrics.IDs
 	default:
-		return evaluate(ctx, req, sources, counted, threads)
+		return evaluate(ctx, req, sources, o)
 	}
 	memory := budget.FromContext(ctx).Part()
 	ctx = budget.NewContext(ctx, memory)
-	sum, err := evaluate(dedup.AllowShares(ctx), req, sources, counted, threads)
+	sum, err := evaluate(ctx, req, sources, evaluation{counted: counted, threads: threads, allowShares: true})
 	tooMany, ok := errors.AsType[*dedup.SharesError](err)
 	if !ok {
 		return sum, err
@@ -43,7 +44,7 @@ func evaluateInShares(
 		req.Search.Order, req.Search.Limit = plan.Order(), cmp.Or(req.Search.Limit, search.DefaultLimit)
 	}
 	for _, share := range tooMany.Shares(ids) {
-		part, err := evaluate(ctx, req.WithIDs(share), sources, counted, threads)
+		part, err := evaluate(ctx, req.WithIDs(share), sources, o)
 		if sum == nil {
 			sum = part
 		} else if err == nil {

@@ -27,15 +27,6 @@ import (
 //
 // Any doubt or error leaves the hour to the scan, which opens every block that touches such an hour.
 
-// summaryOpener is a [BlockOpener] that has summaries.
-type summaryOpener interface {
-	OpenSummary(ctx context.Context, tenantID string, name summary.Name) (*summary.Summary, error)
-	// SummaryFailed reports a summary that could not be read.
-	SummaryFailed(tenantID string, name summary.Name, err error)
-	// CountSpans reports the spans of a metrics query, by what has answered for them.
-	CountSpans(summarized, scanned int64)
-}
-
 // concurrentSummaries is the number of summaries whose tables a request fetches at once.
 const concurrentSummaries = 32
 
@@ -49,17 +40,16 @@ type summarized struct {
 // OpenSummarized is [Query.Open] with [dedup.UseAll], but answers what it can from the summaries of
 // [query.Job.Summaries], and opens only the blocks that are still needed. Call it once, after all other calls but Run.
 func (q *Query) OpenSummarized(ctx context.Context, ids, summaries []string, threads int) {
-	store, ok := q.blocks.(summaryOpener)
 	needs := q.req.SummaryNeeds(ctx)
-	if !ok || needs == nil || q.wanted != nil || q.completes {
+	if needs == nil || q.wanted != nil || q.completes {
 		q.Open(ctx, ids, dedup.UseAll)
 		return
 	}
 	names, _ := needs.Choose(summaries)
 	list := make([]*summary.Summary, len(names))
 	_ = parallel(concurrentOpens)(len(names), func(i int) (err error) { // an error does not stop the others
-		if list[i], err = store.OpenSummary(ctx, q.req.Tenant, names[i]); err != nil && ctx.Err() == nil {
-			store.SummaryFailed(q.req.Tenant, names[i], err)
+		if list[i], err = q.blocks.OpenSummary(ctx, q.req.Tenant, names[i]); err != nil && ctx.Err() == nil {
+			q.blocks.SummaryFailed(q.req.Tenant, names[i], err)
 		}
 		return nil
 	})
@@ -68,7 +58,7 @@ func (q *Query) OpenSummarized(ctx context.Context, ids, summaries []string, thr
 	isKnown := func(id string) bool { _, ok := known[id]; return ok }
 	q.Open(ctx, slices.DeleteFunc(slices.Clone(ids), isKnown), dedup.UseAll)
 	list = slices.DeleteFunc(list, func(s *summary.Summary) bool { return !needs.Holds(s, isKnown) })
-	q.runSummaries(ctx, store, untouched(ctx, list, known, q.sources), threads)
+	q.runSummaries(ctx, untouched(ctx, list, known, q.sources), threads)
 
 	scanned := func(h summary.Hour) bool { // a list of values has those of whole segments, also beyond its range
 		from, to := needs.Clip(h)
@@ -140,7 +130,7 @@ func untouched(
 }
 
 // runSummaries sets q.summarized.
-func (q *Query) runSummaries(ctx context.Context, store summaryOpener, list []*summary.Summary, threads int) {
+func (q *Query) runSummaries(ctx context.Context, list []*summary.Summary, threads int) {
 	var mu sync.Mutex
 	sum, merged, turns := &q.summarized, budget.FromContext(ctx).Part(), make(chan struct{}, max(threads, 1))
 	sum.err = parallel(concurrentSummaries)(len(list), func(i int) error {
@@ -152,7 +142,7 @@ func (q *Query) runSummaries(ctx context.Context, store summaryOpener, list []*s
 			endTurn = func() { <-turns }
 		})
 		if err != nil && ctx.Err() == nil && !budget.IsExceeded(err) {
-			store.SummaryFailed(q.req.Tenant, list[i].Name, err)
+			q.blocks.SummaryFailed(q.req.Tenant, list[i].Name, err)
 		}
 		if err != nil || len(part.Gaps()) > 0 {
 			return ctx.Err()
@@ -188,8 +178,8 @@ func (q *Query) runSummary(ctx context.Context, s *summary.Summary, await func()
 // addSummarized adds the answer of the summaries to that of the scan.
 func (q *Query) addSummarized(ctx context.Context, scanned *query.Response) error {
 	part := q.summarized.response
-	if store, ok := q.blocks.(summaryOpener); ok && scanned.Metrics != nil {
-		store.CountSpans(cmp.Or(part, q.req.EmptyResponse()).Metrics.Stats.Spans, scanned.Metrics.Stats.Spans)
+	if q.blocks != nil && scanned.Metrics != nil {
+		q.blocks.CountSpans(cmp.Or(part, q.req.EmptyResponse()).Metrics.Stats.Spans, scanned.Metrics.Stats.Spans)
 	}
 	if part == nil {
 		return nil

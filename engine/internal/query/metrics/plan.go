@@ -96,7 +96,8 @@ type Plan struct {
 	weighted  bool // has the hint extrapolate
 	scans     freelist.List[eval.Scan]
 
-	summarized summary.Hours // see LeaveOut
+	summarized  summary.Hours // see LeaveOut
+	allowShares bool
 }
 
 // function is one metrics function with its pipeline. Arithmetic has several.
@@ -185,11 +186,15 @@ func (p *Plan) KeepsPoints() bool {
 // Range returns the time range of the spans that count: that of the request, extended to whole steps.
 func (p *Plan) Range() (start, end int64) { return p.v.start, p.v.stamp(p.v.n - 1) }
 
+// AllowShares lets the division of the sources fail with a [*dedup.SharesError].
+func (p *Plan) AllowShares(allow bool) { p.allowShares = allow }
+
 // Units divides the sources into independent units.
 func (p *Plan) Units(ctx context.Context, sources []columnar.Source, run dedup.Runner) ([]*dedup.Unit, error) {
 	o := dedup.Options{
 		Tenant: p.req.Tenant, Tokens: p.req.Tokens, RecentBlockTokens: p.req.RecentBlockTokens, IDs: p.req.IDs,
 		Start: p.v.start, End: p.v.stamp(p.v.n - 1), RareShare: dedup.RareShare, Run: run, LazyFields: true,
+		AllowShares: p.allowShares,
 	}
 	var use planner.TraceUse
 	o.SkipsChildren = true
@@ -300,51 +305,6 @@ func (p *Plan) runFunction(s *eval.Scan, u *dedup.Unit, i int, counter *comparis
 		return err
 	}
 	return c.pickExemplars(p.exemplarsOf(u))
-}
-
-// Run evaluates a query on the calling goroutine. A source that fails makes the result partial.
-func Run(ctx context.Context, sources []columnar.Source, req Request) (*Result, error) {
-	req.Tally = true
-	p, err := Prepare(req)
-	if err != nil {
-		return nil, err
-	}
-	res, err := p.runAll(ctx, sources)
-	if err != nil {
-		return nil, err
-	}
-	return res, p.Recount(ctx, res, func(req Request) (*Result, error) {
-		next, err := Prepare(req)
-		if err != nil {
-			return nil, err
-		}
-		return next.runAll(ctx, sources)
-	})
-}
-
-func (p *Plan) runAll(ctx context.Context, sources []columnar.Source) (*Result, error) {
-	units, err := p.Units(ctx, sources, nil)
-	if err != nil {
-		return nil, err
-	}
-	ctx, end := p.ReadAhead(ctx, units)
-	defer end()
-	res := p.NewSum(ctx)
-	for _, u := range units {
-		part, err := res.Run(ctx, u)
-		if err == nil {
-			err = res.Add(ctx, part)
-		}
-		switch {
-		case ctx.Err() != nil:
-			return nil, ctx.Err()
-		case budget.IsExceeded(err):
-			return nil, err
-		case err != nil:
-			res.AddGaps(u.Gap(err))
-		}
-	}
-	return res.Result(), nil
 }
 
 // SeriesSize estimates the memory of the series that [Plan.Series] computes from a result, in bytes.

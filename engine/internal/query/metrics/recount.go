@@ -69,11 +69,6 @@ func (r *Result) replaceTallies(ctx context.Context, next *Result) error {
 	}
 	replaced := func(s PartialSeries) bool { g, _ := groupOf(&s); return groups[g] }
 	*l = FunctionResult{Func: l.Func, Series: slices.DeleteFunc(l.Series, replaced)}
-	for i := range next.Functions { // a node of an earlier release counts all groups again
-		f := &next.Functions[i]
-		f.Series = slices.DeleteFunc(f.Series, func(s PartialSeries) bool { return !replaced(s) })
-		f.Tallies = slices.DeleteFunc(f.Tallies, func(t *Tally) bool { return !groups[t.group()] })
-	}
 	next.Stats = eval.Stats{Bytes: next.Stats.Bytes, Reads: next.Stats.Reads} // the spans are the same
 	return r.Merge(ctx, next)
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/query/dedup"
 	"github.com/ringctl/ringctl/engine/internal/query/eval"
 	"github.com/ringctl/ringctl/engine/internal/support/gap"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
@@ -36,9 +37,9 @@ type Request struct {
 	Exemplars         int   // most exemplars in the result, unless the query has the hint; at most MaxExemplars
 	MaxSeries         int   // most series in the result; 0: only the built-in limit
 	Tenant            string
-	Tokens            []dedup.TokenRange // only traces with these tokens; nil: all
-	IDs               []dedup.IDRange    // only traces with these ids; nil: all
-	RecentBlockTokens []dedup.TokenRange // see [dedup.Options]
+	Tokens            []ring.TokenRange // only traces with these tokens; nil: all
+	IDs               []dedup.IDRange   // only traces with these ids; nil: all
+	RecentBlockTokens []ring.TokenRange // see [dedup.Options]
 	// Tally lets compare() return tallies for attributes with many values; the caller then calls [Plan.Recount].
 	// Without it, each unit leaves out its rarest values, so that counts may be too low.
 	Tally bool
@@ -66,8 +67,7 @@ type Result struct {
 	Exemplars   int // most exemplars of a function
 	Functions   []FunctionResult
 	Stats       eval.Stats
-	Partial     []string  // what is missing and why; empty: complete
-	Lacks       []gap.Gap // the gaps that Partial describes
+	Partial     []gap.Gap // what is missing and why; empty: complete
 }
 
 // FunctionResult is the result of one metrics function. Arithmetic has several, from left to right.
@@ -117,7 +117,7 @@ func (p *PartialSeries) empty() bool {
 // of ctx; after it only some series are merged.
 func (r *Result) Merge(ctx context.Context, o *Result) error {
 	r.Stats.Add(o.Stats)
-	r.AddGaps(gap.Match(o.Partial, o.Lacks)...)
+	r.AddGaps(o.Partial...)
 	if len(o.Functions) == 0 {
 		return ctx.Err()
 	}
@@ -242,6 +242,5 @@ func (p *PartialSeries) merge(ctx context.Context, o *PartialSeries, fn traceql.
 
 // AddGaps records what the result lacks.
 func (r *Result) AddGaps(gaps ...gap.Gap) {
-	r.Lacks = append(r.Lacks, gaps...)
-	r.Partial = append(r.Partial, gap.Texts(gaps)...)
+	r.Partial = append(r.Partial, gaps...)
 }

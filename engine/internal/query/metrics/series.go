@@ -17,8 +17,7 @@ type SeriesSet struct {
 	Start, Step int64    // ns; value i covers (Start+i·Step, Start+(i+1)·Step]
 	Series      []Series // sorted by labels
 	Stats       eval.Stats
-	Partial     []string  // what is missing and why; empty: complete
-	Lacks       []gap.Gap // the gaps that Partial describes
+	Partial     []gap.Gap // what is missing and why; empty: complete
 }
 
 // Stamp returns the timestamp of value i, the end of its interval, in Unix ns.
@@ -34,7 +33,7 @@ type Series struct {
 // Series computes the series of a merged result. The error is that of ctx.
 func (p *Plan) Series(ctx context.Context, r *Result) (*SeriesSet, error) {
 	out := &SeriesSet{Start: p.v.start, Step: p.v.step, Stats: r.Stats}
-	out.AddGaps(gap.Match(r.Partial, r.Lacks)...)
+	out.AddGaps(r.Partial...)
 	if len(r.Functions) == 0 { // no source has spans
 		r = p.Empty()
 	}
@@ -448,6 +447,5 @@ func calculate(op traceql.Op, a, b float64) float64 {
 
 // AddGaps records what the result lacks.
 func (s *SeriesSet) AddGaps(gaps ...gap.Gap) {
-	s.Lacks = append(s.Lacks, gaps...)
-	s.Partial = append(s.Partial, gap.Texts(gaps)...)
+	s.Partial = append(s.Partial, gaps...)
 }

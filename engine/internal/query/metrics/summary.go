@@ -27,8 +27,6 @@ const minSummaryStep = int64(30 * time.Second)
 
 // SummaryNeeds returns what the query asks of summaries, or nil if they cannot answer it. It has a measure for each
 // function, and then one for the exemplars.
-//
-// Not for use outside this module.
 func (p *Plan) SummaryNeeds() *summary.Needs {
 	n := &summary.Needs{Step: p.v.step}
 	n.Start, n.End = p.Range()
@@ -57,8 +55,6 @@ func (p *Plan) SummaryNeeds() *summary.Needs {
 
 // RunSummary returns the result for the hour of a summary that [summary.Needs.Choose] has chosen. Once it has fetched
 // the tables, it calls await, by which the caller limits how many are evaluated at once.
-//
-// Not for use outside this module.
 func (p *Plan) RunSummary(ctx context.Context, s *summary.Summary, await func()) (*Result, error) {
 	if s.Spans == 0 {
 		return p.Empty(), nil
@@ -122,8 +118,6 @@ func fetchTables(
 // LeaveOut makes units ignore the spans that start in some hours, because summaries have counted them. Those spans
 // still take part in dividing the request, where they may show that another one is no root. Call it before
 // [Plan.Units].
-//
-// Not for use outside this module.
 func (p *Plan) LeaveOut(hours summary.Hours) { p.summarized = hours }
 
 // summarizedOf returns the hours to leave out of a unit.

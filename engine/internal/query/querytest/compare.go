@@ -13,6 +13,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/columnar"
 	"github.com/ringctl/ringctl/engine/internal/query/metrics"
+	"github.com/ringctl/ringctl/engine/internal/support/gap"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
@@ -157,7 +158,7 @@ func (t *Reference) CheckCompare(tb testing.TB, sources []columnar.Source, req m
 	must(err)
 	plan, err := metrics.Prepare(req)
 	must(err)
-	result, err := metrics.Run(tb.Context(), sources, req)
+	result, err := RunMetrics(tb.Context(), sources, req)
 	must(err)
 	got, err := plan.Series(tb.Context(), result)
 	must(err)
@@ -198,7 +199,7 @@ func (t *Reference) CheckCompare(tb testing.TB, sources []columnar.Source, req m
 			"compare() shows the %d attributes that differ most and leaves out %d (limit: %d series)",
 			shown, len(attrs)-shown, limit))
 	}
-	if len(got.Series) != series || !slices.Equal(got.Partial, want) {
+	if len(got.Series) != series || !slices.Equal(gap.Texts(got.Partial), want) {
 		tb.Fatalf("%s: got %d series and %q, want %d and %q", req.Query, len(got.Series), got.Partial, series, want)
 	}
 	return len(attrs) - shown

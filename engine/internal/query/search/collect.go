@@ -24,7 +24,7 @@ func (p *Plan) Collect() *Collector { return &Collector{p: p} }
 // Add adds a partial result and takes over its memory.
 func (c *Collector) Add(part *Result) {
 	c.sum.Stats.Add(part.Stats)
-	c.sum.AddGaps(gap.Match(part.Partial, part.Lacks)...)
+	c.sum.AddGaps(part.Partial...)
 	if n := len(part.Traces); n > 0 {
 		c.parts = append(c.parts, part)
 		c.traces += n
@@ -32,10 +32,7 @@ func (c *Collector) Add(part *Result) {
 	}
 }
 
-// Failed reports missing data.
-func (c *Collector) Failed(what string) { c.sum.Partial = append(c.sum.Partial, what) }
-
-// AddGaps is [Collector.Failed] with gaps.
+// AddGaps reports missing data.
 func (c *Collector) AddGaps(gaps ...gap.Gap) { c.sum.AddGaps(gaps...) }
 
 // Size estimates the memory of the parts in bytes.
@@ -69,7 +66,7 @@ func (c *Collector) fold() {
 		into.Traces = c.inOrder()
 	} else {
 		for _, part := range c.parts {
-			part.Stats, part.Partial, part.Lacks = eval.Stats{}, nil, nil
+			part.Stats, part.Partial = eval.Stats{}, nil
 			c.p.Merge(into, part)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/columnar"
 	"github.com/ringctl/ringctl/engine/internal/query/eval"
+	"github.com/ringctl/ringctl/engine/internal/support/gap"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
@@ -43,8 +44,8 @@ func TestCollectedIsMerged(t *testing.T) {
 			x := randomPart(r, r.Intn(20), ids)
 			p.Merge(want, x.clone())
 			if r.Intn(4) == 0 {
-				c.Failed(fmt.Sprint("unit ", i))
-				want.Partial = append(want.Partial, fmt.Sprint("unit ", i))
+				c.AddGaps(gap.New(gap.Unreadable, "unit %d", i))
+				want.Partial = append(want.Partial, gap.Gap{Text: fmt.Sprint("unit ", i)})
 			}
 			c.Add(x)
 			end := r.Int63n(50)

@@ -67,7 +67,7 @@ func TestCopiesOfSpansCountOnce(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				res, err := search.Run(t.Context(), []columnar.Source{source}, req)
+				res, err := querytest.RunSearch(t.Context(), []columnar.Source{source}, req)
 				if err != nil {
 					t.Fatal(err)
 				}

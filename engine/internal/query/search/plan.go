@@ -3,7 +3,6 @@ package search
 import (
 	"cmp"
 	"context"
-	"errors"
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/internal/columnar"
@@ -26,6 +25,7 @@ type Plan struct {
 	shown       []*traceql.Attr
 	filterNeeds readplan.Needs // of pipe
 	mostRecent  bool
+	allowShares bool
 	scans       freelist.List[eval.Scan]
 }
 
@@ -65,6 +65,9 @@ func Prepare(req Request) (*Plan, error) {
 // Order returns the order that the query asks for.
 func (p *Plan) Order() Order { return p.req.Order }
 
+// AllowShares lets the division of the sources fail with a [*dedup.SharesError].
+func (p *Plan) AllowShares(allow bool) { p.allowShares = allow }
+
 // Units divides the sources into independent units, newest first.
 func (p *Plan) Units(ctx context.Context, sources []columnar.Source, run dedup.Runner) ([]*dedup.Unit, error) {
 	return dedup.Units(ctx, sources, p.options(run))
@@ -75,7 +78,7 @@ func (p *Plan) options(run dedup.Runner) dedup.Options {
 	return dedup.Options{
 		Tenant: p.req.Tenant, Tokens: p.req.Tokens, IDs: p.req.IDs, RecentBlockTokens: p.req.RecentBlockTokens, Start: start, End: end,
 		JoinTraces: true, Candidates: p.cand, RareShare: dedup.RareShare, NewestFirst: p.mostRecent, Run: run,
-		LazyFields: true,
+		LazyFields: true, AllowShares: p.allowShares,
 	}
 }
 
@@ -240,38 +243,4 @@ func (p *Plan) choose(s *eval.Scan, in eval.Spansets) ([]foundTrace, *eval.Trace
 // Merge adds the result of another unit.
 func (p *Plan) Merge(into, from *Result) {
 	into.Merge(from, p.req.Limit, p.req.SpansPerSet)
-}
-
-// Run evaluates a search on the calling goroutine. A source that fails makes the result partial.
-func Run(ctx context.Context, sources []columnar.Source, req Request) (*Result, error) {
-	p, err := Prepare(req)
-	if err != nil {
-		return nil, err
-	}
-	return p.Search(ctx, sources, nil, func(units []*dedup.Unit) (*Result, error) { return p.runAll(ctx, units) })
-}
-
-func (p *Plan) runAll(ctx context.Context, units []*dedup.Unit) (*Result, error) {
-	ctx, end := p.ReadAhead(ctx, units)
-	defer end()
-	res := &Result{}
-	for _, u := range units {
-		if p.Done(res, u.Info().End) {
-			break
-		}
-		part, err := p.Run(ctx, u)
-		if err != nil {
-			var limit *budget.LimitError
-			switch {
-			case ctx.Err() != nil:
-				return nil, ctx.Err()
-			case errors.As(err, &limit):
-				return nil, limit
-			}
-			part = new(Result)
-			part.AddGaps(u.Gap(err))
-		}
-		p.Merge(res, part)
-	}
-	return res, nil
 }

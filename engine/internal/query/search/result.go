@@ -9,6 +9,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/query/dedup"
 	"github.com/ringctl/ringctl/engine/internal/query/eval"
 	"github.com/ringctl/ringctl/engine/internal/support/gap"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
@@ -59,9 +60,9 @@ type Request struct {
 	Limit             int   // most traces in the result; 0: DefaultLimit
 	SpansPerSet       int   // most spans per spanset; 0: all
 	Tenant            string
-	Tokens            []dedup.TokenRange // only traces with these tokens; nil: all
-	IDs               []dedup.IDRange    // only traces with these ids; nil: all
-	RecentBlockTokens []dedup.TokenRange // see [dedup.Options]
+	Tokens            []ring.TokenRange // only traces with these tokens; nil: all
+	IDs               []dedup.IDRange   // only traces with these ids; nil: all
+	RecentBlockTokens []ring.TokenRange // see [dedup.Options]
 	// SkipServices leaves out the counts per service, which read all spans of the traces.
 	SkipServices bool
 	// SpanKeys makes the result identify each span that it counts. Results with copies of the same spans can be merged then.
@@ -79,8 +80,7 @@ const DefaultLimit = 20
 type Result struct {
 	Traces  []Trace // newest first, or in the order of the request
 	Stats   eval.Stats
-	Partial []string  // what is missing and why; empty: complete
-	Lacks   []gap.Gap // the gaps that Partial describes
+	Partial []gap.Gap // what is missing and why; empty: complete
 
 	seen map[trace.ID]struct{} // ids of Traces; used while merging
 	size int64                 // of Traces; used while merging
@@ -126,7 +126,7 @@ type ServiceStats struct {
 // Merge adds another partial result and combines traces that are in both. It keeps the newest traces up to the limit.
 func (r *Result) Merge(o *Result, limit, spansPerSet int) {
 	r.Stats.Add(o.Stats)
-	r.AddGaps(gap.Match(o.Partial, o.Lacks)...)
+	r.AddGaps(o.Partial...)
 	if len(o.Traces) == 0 {
 		return
 	}
@@ -277,6 +277,5 @@ func (x *SpanSet) addSpans(spans []Span, spansPerSet int) {
 
 // AddGaps records what the result lacks.
 func (r *Result) AddGaps(gaps ...gap.Gap) {
-	r.Lacks = append(r.Lacks, gaps...)
-	r.Partial = append(r.Partial, gap.Texts(gaps)...)
+	r.Partial = append(r.Partial, gaps...)
 }

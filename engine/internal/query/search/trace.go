@@ -14,14 +14,8 @@ import (
 	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
-// FindTrace returns all spans of a trace as OTLP TracesData, each once. The bytes are empty if there are none. Sources
-// that fail are reported in partial.
-func FindTrace(ctx context.Context, sources []columnar.Source, id trace.ID) (otlp []byte, partial []string, err error) {
-	otlp, gaps, err := LookUp(ctx, sources, id)
-	return otlp, gap.Texts(gaps), err
-}
-
-// LookUp is [FindTrace] with gaps instead of their texts.
+// LookUp returns all spans of a trace as OTLP TracesData, each once. The bytes are empty if there are none. Sources
+// that fail are reported as gaps.
 func LookUp(ctx context.Context, sources []columnar.Source, id trace.ID) (otlp []byte, gaps []gap.Gap, err error) {
 	return LookUpTo(ctx, sources, id, 0)
 }

@@ -87,7 +87,7 @@ func (r *spanReader) readAll(ctx context.Context, sources []columnar.Source) err
 	if err != nil {
 		return err
 	}
-	err = r.readShare(dedup.AllowShares(ctx), sources, nil)
+	err = r.readShare(ctx, sources, nil)
 	tooMany, ok := errors.AsType[*dedup.SharesError](err)
 	if !ok {
 		return err
@@ -103,7 +103,7 @@ func (r *spanReader) readAll(ctx context.Context, sources []columnar.Source) err
 func (r *spanReader) readShare(ctx context.Context, sources []columnar.Source, ids []dedup.IDRange) error {
 	all, err := dedup.Units(ctx, sources, dedup.Options{
 		Start: r.hour.Start() - margin, End: r.hour.End() + margin, IDs: ids,
-		JoinTraces: true, OnlyRoots: true, LazyFields: true,
+		JoinTraces: true, OnlyRoots: true, LazyFields: true, AllowShares: ids == nil,
 	})
 	if err != nil {
 		return err

@@ -27,8 +27,7 @@ type Result struct {
 	Scopes  []ScopeTags // scopes with keys; intrinsics come last
 	Cut     bool        // keys are missing because of MaxBytes
 	Stats   eval.Stats
-	Partial []string  // what else is missing and why; empty: nothing
-	Lacks   []gap.Gap // the gaps that Partial describes
+	Partial []gap.Gap // what else is missing and why; empty: nothing
 
 	Limit, MaxBytes int // of the request, for Merge
 }
@@ -53,7 +52,7 @@ func (r *Result) put(scope columnar.Scope, key string) {
 // Merge adds another partial result and takes over its memory.
 func (r *Result) Merge(o *Result) {
 	r.Stats.Add(o.Stats)
-	r.AddGaps(gap.Match(o.Partial, o.Lacks)...)
+	r.AddGaps(o.Partial...)
 	r.Cut = r.Cut || o.Cut
 	r.Limit, r.MaxBytes = tighter(r.Limit, o.Limit), tighter(r.MaxBytes, o.MaxBytes)
 	for _, from := range o.Scopes {
@@ -157,6 +156,5 @@ func (r *Result) cutByBytes() {
 
 // AddGaps records what the result lacks.
 func (r *Result) AddGaps(gaps ...gap.Gap) {
-	r.Lacks = append(r.Lacks, gaps...)
-	r.Partial = append(r.Partial, gap.Texts(gaps)...)
+	r.Partial = append(r.Partial, gaps...)
 }

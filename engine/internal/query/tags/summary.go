@@ -9,8 +9,6 @@ import (
 )
 
 // SummaryNeeds returns what the request asks of summaries, or nil if they cannot answer it.
-//
-// Not for use outside this module.
 func (r *ValuesRequest) SummaryNeeds(ctx context.Context) *summary.Needs {
 	attr, f, err := r.compile(ctx)
 	if err != nil || f.share != nil {

@@ -4,13 +4,14 @@ import (
 	"context"
 
 	"github.com/ringctl/ringctl/engine/internal/query/dedup"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
 
 // Traces selects the traces that one place evaluates of a request that needs them whole; see [dedup.Options].
 type Traces struct {
 	Tenant                    string
-	Tokens, RecentBlockTokens []dedup.TokenRange
+	Tokens, RecentBlockTokens []ring.TokenRange
 	IDs                       []dedup.IDRange
 }
 

@@ -37,8 +37,7 @@ type ValuesResult struct {
 	Next    *Value  // the first value beyond Limit or MaxBytes; nil: there is none
 	Cut     bool    // values are missing because of MaxBytes
 	Stats   eval.Stats
-	Partial []string  // what else is missing and why; empty: nothing
-	Lacks   []gap.Gap // the gaps that Partial describes
+	Partial []gap.Gap // what else is missing and why; empty: nothing
 
 	Limit, MaxBytes int // of the request, for Merge
 }
@@ -108,7 +107,7 @@ func (v *Value) size() int64 { return sizeTagValue + int64(len(v.Str)) }
 // Merge adds another part of the result and takes over its memory. The error is that of ctx.
 func (r *ValuesResult) Merge(ctx context.Context, o *ValuesResult) error {
 	r.Stats.Add(o.Stats)
-	r.AddGaps(gap.Match(o.Partial, o.Lacks)...)
+	r.AddGaps(o.Partial...)
 	r.Limit, r.MaxBytes = tighter(r.Limit, o.Limit), tighter(r.MaxBytes, o.MaxBytes)
 	all := valueSet{limit: r.Limit, maxBytes: r.MaxBytes, list: append(r.Values, o.Values...), over: r.Next}
 	if all.over == nil || o.Next != nil && o.Next.Compare(*all.over) < 0 {
@@ -214,6 +213,5 @@ const (
 
 // AddGaps records what the result lacks.
 func (r *ValuesResult) AddGaps(gaps ...gap.Gap) {
-	r.Lacks = append(r.Lacks, gaps...)
-	r.Partial = append(r.Partial, gap.Texts(gaps)...)
+	r.Partial = append(r.Partial, gaps...)
 }

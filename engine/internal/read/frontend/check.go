@@ -21,8 +21,6 @@ import (
 // have every span, and that second has next to nothing to read. A search needs more replicas at once, so after a failed
 // query the check searches too, until that succeeds. The check is in no metric or log of queries, and takes none of the
 // tenant's outstanding requests.
-//
-// Not for use outside this module.
 func (f *Frontend) Check(ctx context.Context, tenantID string) (public string, err error) {
 	if f.cfg.Started != nil {
 		select {
@@ -64,7 +62,7 @@ func (f *Frontend) tryRequest(
 	case !f.cfg.RefusePartial || s.limits.allowPartial:
 		return "", nil
 	}
-	gaps := slices.DeleteFunc(found.AllGaps(), func(g gap.Gap) bool { return g.Code == gap.Rare || g.Code == gap.Limit })
+	gaps := slices.DeleteFunc(found.Gaps(), func(g gap.Gap) bool { return g.Code == gap.Rare || g.Code == gap.Limit })
 	if len(gaps) == 0 {
 		return "", nil
 	}

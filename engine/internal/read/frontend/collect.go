@@ -3,7 +3,6 @@ package frontend
 import (
 	"context"
 	"errors"
-	"slices"
 	"time"
 
 	"google.golang.org/grpc/codes"
@@ -72,10 +71,6 @@ type dispatcher struct {
 	stopped       error // ends the plan once they have stopped
 }
 
-// errWaited ends a plan whose recent blocks do not reach back far enough; see [query.Waits]. The first job reports it,
-// so no partial result was sent before.
-var errWaited = errors.New("replicas hold spans that have waited")
-
 func (d *dispatcher) start(ctx context.Context) {
 	for ; d.next < len(d.plan.jobs) && d.running < d.width; d.next, d.running = d.next+1, d.running+1 {
 		i, job := d.next, &d.m.jobs[d.next]
@@ -92,9 +87,6 @@ func (d *dispatcher) start(ctx context.Context) {
 // end passes a job that has ended to the merger, unless it will run again.
 func (d *dispatcher) end(ctx context.Context, i int) error {
 	d.running--
-	if d.plan.jobs[i].Waits == query.WaitsUncovered && d.m.jobs[i].hasWaited() {
-		d.stopped = errWaited
-	}
 	if d.plan.jobs[i].Recent && d.stopped == nil && d.m.jobs[i].err == nil {
 		d.stopped = d.checkReplicas(ctx, i)
 	}
@@ -152,10 +144,6 @@ type jobResult struct {
 func (j *jobResult) lackedMemory() bool {
 	code := codeOf(j.err)
 	return (code == codes.ResourceExhausted || code == codes.Aborted) && j.memory.Peak() > 0
-}
-
-func (j *jobResult) hasWaited() bool {
-	return j.err == nil && slices.ContainsFunc(j.response.Lacks, func(g gap.Gap) bool { return g.Code == gap.Waited })
 }
 
 // discardUnmerged forgets the jobs that wait for their turn. None may be running.

@@ -74,7 +74,7 @@ func (s *session) searchTraces(req search.Request, w timeRange, traces map[trace
 		sum.AddGaps(jobGap("further spans of the traces", err))
 		return nil, nil
 	}
-	sum.AddGaps(found.AllGaps()...)
+	sum.AddGaps(found.Gaps()...)
 	sum.Search.Stats.Bytes += found.Search.Stats.Bytes
 	return found.Search.Traces, nil
 }

@@ -28,7 +28,7 @@ func TestLimitedSearchReturnsCompleteTraces(t *testing.T) {
 		s := scatter(t, r, querytest.Random(seed, 40))
 		for range testsize.Of(25) {
 			req := search.Request{Query: querytest.RandomQuery(r), Limit: 10000}
-			all, err := search.Run(t.Context(), s.sources(), req)
+			all, err := querytest.RunSearch(t.Context(), s.sources(), req)
 			if err != nil {
 				continue // not supported
 			}

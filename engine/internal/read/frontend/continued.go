@@ -130,7 +130,7 @@ func (s *session) runContinued(ctx context.Context, p *jobPlan, m *merger, queri
 	if m.sum != nil {
 		open, m.sum.Open = m.sum.Open.All(), query.OpenTraces{}
 	}
-	l := &locator{s: s, plan: p, queriers: queriers, response: m.sum, mustKnow: true}
+	l := &locator{s: s, plan: p, queriers: queriers, response: m.sum}
 	found, err := l.locate(ctx, lookup{open, old})
 	if err != nil {
 		return err
@@ -184,9 +184,6 @@ type locator struct {
 	plan     *jobPlan
 	queriers []string
 	response *query.Response // gets the gaps
-	// A querier of an earlier release ignores a lookup. With mustKnow, all its blocks are then taken to have the traces.
-	// Otherwise none is.
-	mustKnow bool
 }
 
 // lookupJob is one share of a lookup.
@@ -245,13 +242,9 @@ func (l *locator) add(found locations, job *lookupJob) error {
 		l.response.AddGaps(jobGap("older spans of recent traces", job.err))
 		return nil
 	}
-	l.response.AddGaps(job.response.AllGaps()...)
+	l.response.AddGaps(job.response.Gaps()...)
 	for _, block := range job.Blocks {
-		ids := job.response.Located[block]
-		if job.response.Located == nil && l.mustKnow {
-			ids = job.Locate
-		}
-		if len(ids) > 0 {
+		if ids := job.response.Located[block]; len(ids) > 0 {
 			found[block] = query.MergeIDs(found[block], ids)
 		}
 	}

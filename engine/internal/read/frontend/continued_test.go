@@ -22,6 +22,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
 	"github.com/ringctl/ringctl/engine/internal/storage/catalog/catalogtest"
 	"github.com/ringctl/ringctl/engine/internal/storage/recent"
+	"github.com/ringctl/ringctl/engine/internal/support/gap"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
@@ -31,7 +32,7 @@ func wholeResult(t *testing.T, req *query.Request, r *query.Response) string {
 	t.Helper()
 	switch {
 	case len(r.Gaps()) > 0:
-		return strings.Join(r.Gaps(), "; ")
+		return strings.Join(gap.Texts(r.Gaps()), "; ")
 	case req.Search != nil:
 		return foundText(r.Search)
 	case req.Metrics != nil:
@@ -43,7 +44,7 @@ func wholeResult(t *testing.T, req *query.Request, r *query.Response) string {
 // compareWithOnePlace checks that a cluster returns what one evaluation of all spans returns. It returns that result.
 func compareWithOnePlace(t *testing.T, s *scattered, req query.Request, streaming bool) string {
 	t.Helper()
-	want, err := executor.Run(t.Context(), &req, s.sources(), 1)
+	want, err := executor.NewQuery(&req, nil, s.sources()).Run(t.Context(), 1)
 	if err != nil {
 		return "" // the query is not supported
 	}

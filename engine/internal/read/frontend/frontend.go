@@ -85,10 +85,6 @@ type Config struct {
 	RecentAge  time.Duration
 	// OwnAge is the time after their last span for which replicas usually still have the blocks that they uploaded.
 	OwnAge time.Duration
-	// TenantsWait has no effect.
-	//
-	// Deprecated: Replicas report spans that have waited, see [query.Waits].
-	TenantsWait bool
 	// RefusePartial fails results that lack data and whose status Grafana does not show, unless the request or its tenants
 	// allow them.
 	RefusePartial bool

@@ -83,7 +83,7 @@ func BenchmarkFirstTagLookup(b *testing.B) {
 				}
 				sources = append(sources, open)
 			}
-			return executor.Run(ctx, &job.Request, sources, 2)
+			return executor.NewQuery(&job.Request, nil, sources).Run(ctx, 2)
 		}
 		api := mux(s, Config{})
 		b.Run(fmt.Sprint("hours=", hours), func(b *testing.B) {

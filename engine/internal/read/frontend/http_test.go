@@ -30,6 +30,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/query/executor"
 	"github.com/ringctl/ringctl/engine/internal/query/querytest"
 	"github.com/ringctl/ringctl/engine/internal/query/search"
+	"github.com/ringctl/ringctl/engine/internal/support/gap"
 	"github.com/ringctl/ringctl/internal/spans/tenant"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 )
@@ -127,12 +128,12 @@ func TestResponses(t *testing.T) {
 	}{
 		{"/api/echo", nil, 200, "echo"},
 		{"/api/search", &query.Response{Search: searchResult()}, 200, searchJSON},
-		{"/api/search", &query.Response{Search: &search.Result{}, Missing: []string{"block b1: gone", `q "2"`}}, 200, `{"traces":[],"metrics":{"inspectedTraces":0,"inspectedBytes":"0","inspectedSpans":"0","totalBlocks":0,"completedJobs":1,"totalJobs":1,"totalBlockBytes":"0"}}`},
+		{"/api/search", &query.Response{Search: &search.Result{}, Missing: gapsOf("block b1: gone", `q "2"`)}, 200, `{"traces":[],"metrics":{"inspectedTraces":0,"inspectedBytes":"0","inspectedSpans":"0","totalBlocks":0,"completedJobs":1,"totalJobs":1,"totalBlockBytes":"0"}}`},
 		{"/api/traces/7", &query.Response{Trace: oneSpan()}, 200, `{"batches":[{` + traceBody + `}]}`},
 		{"/api/v2/traces/7", &query.Response{Trace: oneSpan()}, 200, `{"trace":{"resourceSpans":[{` + traceBody + `}]},"metrics":{}}`},
-		{"/api/v2/traces/7", &query.Response{Trace: oneSpan(), Missing: []string{"x"}}, 200, `{"trace":{"resourceSpans":[{` + traceBody + `}]},"metrics":{},"status":"PARTIAL","message":"x"}`},
-		{"/api/v2/traces/7", &query.Response{Missing: []string{"x"}}, 200, `{"trace":{},"metrics":{},"status":"PARTIAL","message":"x"}`},
-		{"/api/traces/7", &query.Response{Missing: []string{"x"}}, 503, "could not be queried: x\n"},
+		{"/api/v2/traces/7", &query.Response{Trace: oneSpan(), Missing: gapsOf("x")}, 200, `{"trace":{"resourceSpans":[{` + traceBody + `}]},"metrics":{},"status":"PARTIAL","message":"x"}`},
+		{"/api/v2/traces/7", &query.Response{Missing: gapsOf("x")}, 200, `{"trace":{},"metrics":{},"status":"PARTIAL","message":"x"}`},
+		{"/api/traces/7", &query.Response{Missing: gapsOf("x")}, 503, "could not be queried: x\n"},
 		{"/api/traces/7", &query.Response{}, 404, "trace not found\n"},
 		{"/api/v2/traces/7", &query.Response{}, 200, `{"trace":{},"metrics":{}}`},
 	} {
@@ -156,7 +157,7 @@ func TestMetricsResponses(t *testing.T) {
 		t.Fatal(err)
 	}
 	evaluated := &stub{addrs: []string{"q1"}, run: func(ctx context.Context, _ string, p *query.Job) (*query.Response, error) {
-		r, err := executor.Run(ctx, &p.Request, []columnar.Source{src}, 1)
+		r, err := executor.NewQuery(&p.Request, nil, []columnar.Source{src}).Run(ctx, 1)
 		return r, peer.StatusOf(err)
 	}}
 	nothing := &stub{addrs: []string{"q1"}, run: func(_ context.Context, _ string, p *query.Job) (*query.Response, error) {
@@ -340,7 +341,7 @@ func mergeAll(t *testing.T, jobs []jobResult, order ...int) (*query.Response, er
 
 func TestFailedJobs(t *testing.T) {
 	good := func(missing string) jobResult {
-		return jobResult{response: &query.Response{Search: &search.Result{}, Missing: []string{missing}}}
+		return jobResult{response: &query.Response{Search: &search.Result{}, Missing: gapsOf(missing)}}
 	}
 	failed := func(c codes.Code) jobResult { return jobResult{err: status.Error(c, "job lost")} }
 	a, err := mergeAll(t, []jobResult{failed(codes.Internal), good("a"), good("b")}, 2, 0, 1)
@@ -369,4 +370,11 @@ func TestJSONValues(t *testing.T) {
 			t.Errorf("%q: %s", in, got)
 		}
 	}
+}
+
+func gapsOf(texts ...string) (gaps []gap.Gap) {
+	for _, text := range texts {
+		gaps = append(gaps, gap.Gap{Text: text})
+	}
+	return gaps
 }

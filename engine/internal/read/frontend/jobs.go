@@ -9,6 +9,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/engine/internal/query/dedup"
 	"github.com/ringctl/ringctl/engine/internal/support/gap"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 const (
@@ -80,13 +81,11 @@ func (s *session) plan(req query.Request, w timeRange, queriers []string, late l
 		req.Search = new(*req.Search)
 		req.Search.SpanKeys = true
 	}
-	waits := query.WaitsCovered // one place sees all copies
 	var recent []Block
 	var inputs map[string][]string
 	var check *query.LateCheck
 	if severalPlaces && req.CountOnce() { // invariant 3; it comes before the jobs, which copy the request (5)
-		var since time.Time
-		since, waits = f.recentSince(req.Waits)
+		since := f.now().Add(-f.cfg.RecentAge)
 		recent, blocks = f.takeRecent(&req, blocks, since)
 		inputs = inputsOf(recent, blocks) // before takeLate: replicas have no copies of the blocks that it takes
 		var taken []Block
@@ -95,9 +94,8 @@ func (s *session) plan(req query.Request, w timeRange, queriers []string, late l
 		recent = append(recent, taken...)
 	}
 
-	req.Waits = query.WaitsUnknown // jobs of blocks have the same cached results for any value
 	first := &query.Job{Request: req, Recent: true}
-	first.Waits, first.Inputs, first.Late = waits, inputs, check
+	first.Inputs, first.Late = inputs, check
 	for _, b := range listed { // invariant 1: also blocks that are not read, whose spans the request does not want
 		first.ExcludedBlocks = append(append(first.ExcludedBlocks, b.ID), b.Replaces...)
 	}
@@ -178,15 +176,6 @@ func (s *session) needsWholeTraces(req *query.Request) bool {
 		return req.TagValues.NeedsWholeTraces(s.ctx)
 	}
 	return req.Search != nil && query.NeedsWholeTraces(req.Search.Query)
-}
-
-// recentSince returns the time from which blocks are recent. It covers waits only if that is required.
-func (f *Frontend) recentSince(required query.Waits) (time.Time, query.Waits) {
-	usual := f.now().Add(-f.cfg.RecentAge)
-	if required == query.WaitsCovered {
-		return usual.Add(-query.MaxWait), query.WaitsCovered
-	}
-	return usual, query.WaitsUncovered
 }
 
 // takeRecent names the recent and the boundary blocks in a request. Boundary blocks are among the old ones, because
@@ -303,7 +292,7 @@ func groupByTime(blocks []Block, n int) (groups [][]Block) {
 // time may have copies of a span, so each job names the overlapping blocks of earlier jobs and leaves their spans out. If
 // that more than doubles the blocks to open, the jobs share the blocks by trace id instead.
 func divideCounting(req query.Request, recent []Block, groups [][]Block) (jobs []*query.Job, byID bool) {
-	req = *req.WithTokens(nil, []dedup.TokenRange{})
+	req = *req.WithTokens(nil, []ring.TokenRange{})
 	earlier, compared := slices.Clone(recent), 0
 	for _, group := range groups {
 		req.RecentBlocks = blockIDs(overlapping(earlier, group))

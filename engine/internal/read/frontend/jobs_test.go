@@ -23,7 +23,6 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/columnar"
 	"github.com/ringctl/ringctl/engine/internal/node/peer"
 	"github.com/ringctl/ringctl/engine/internal/query"
-	"github.com/ringctl/ringctl/engine/internal/query/dedup"
 	"github.com/ringctl/ringctl/engine/internal/query/executor"
 	"github.com/ringctl/ringctl/engine/internal/query/metrics"
 	"github.com/ringctl/ringctl/engine/internal/query/querytest"
@@ -53,7 +52,6 @@ type scattered struct {
 	local  bool // the querier runs in the process of the only replica
 	down   string
 	empty  string         // a replica that lost its spans, so it cannot confirm that it has all
-	waited string         // a replica that reports spans which have waited
 	rings  *querier.Rings // plans queries; nil: Plan does
 
 	queriers int
@@ -86,9 +84,9 @@ func (s *scattered) head(replica int) columnar.Source {
 	return s.heads[replica]
 }
 
-func tokensOf(replica int) dedup.TokenRange {
+func tokensOf(replica int) ring.TokenRange {
 	const each = math.MaxUint32/replicas + 1
-	return dedup.TokenRange{First: uint32(replica * each), Last: uint32(min((replica+1)*each-1, math.MaxUint32))}
+	return ring.TokenRange{First: uint32(replica * each), Last: uint32(min((replica+1)*each-1, math.MaxUint32))}
 }
 
 func (s *scattered) Plan(q *query.Request, excluded querier.Excluded) querier.Plan {
@@ -102,11 +100,11 @@ func (s *scattered) Plan(q *query.Request, excluded querier.Excluded) querier.Pl
 	for k := range replicas {
 		one := querier.Replica{ID: fmt.Sprint(k), Addr: fmt.Sprint(k), ReadsRecentBlocks: true}
 		if excluded[querier.ReplicaKey{ID: one.ID}].Failed {
-			p.Missing = append(p.Missing, "recent spans of "+one.ID)
+			p.AddGaps(gap.Gap{Text: "recent spans of " + one.ID})
 			continue
 		}
 		if q.CountOnce() {
-			one.Tokens = []dedup.TokenRange{tokensOf(k)}
+			one.Tokens = []ring.TokenRange{tokensOf(k)}
 		}
 		p.Replicas = append(p.Replicas, one)
 	}
@@ -119,16 +117,13 @@ func (s *scattered) Query(ctx context.Context, addr string, _ peer.Role, q *quer
 	}
 	if addr == s.empty && q.Confirm {
 		response := q.EmptyResponse()
-		response.Incomplete = "it is still copying spans"
+		response.Incomplete = gap.Gap{Text: "it is still copying spans"}
 		return response, nil
 	}
 	held := []columnar.Source{s.head(int(addr[0] - '0'))}
-	response, err := executor.RunRecent(ctx, q, held, s, 2)
+	response, err := executor.RunRecent(ctx, q, held, querytest.Blocks(s.Open), 2)
 	if err == nil {
 		response.Late = executor.LateInRecentData(ctx, q, held)
-	}
-	if err == nil && addr == s.waited && q.CountOnce() && q.Waits != query.WaitsCovered {
-		response.AddGaps(gap.New(gap.Waited, "spans may count twice"))
 	}
 	return response, err
 }
@@ -139,7 +134,7 @@ func (s *scattered) RunJob(ctx context.Context, _ string, p *query.Job) (*query.
 		s.beforeJob(p)
 	}
 	cfg := querier.Config{Threads: 2, Concurrent: 4, ReplicaTimeout: time.Minute}
-	return querier.New(cfg, s, s, s).RunJob(ctx, p)
+	return querier.New(cfg, s, querytest.Blocks(s.Open), s).RunJob(ctx, p)
 }
 
 func (s *scattered) frontend() *Frontend {
@@ -334,7 +329,7 @@ func TestWholeTracesAcrossJobs(t *testing.T) {
 		for range testsize.Of(25) {
 			text := querytest.RandomQuery(r)
 			req := search.Request{Query: text, Limit: 10000}
-			want, err := search.Run(t.Context(), s.sources(), req)
+			want, err := querytest.RunSearch(t.Context(), s.sources(), req)
 			if err != nil {
 				continue // not supported
 			}
@@ -377,7 +372,7 @@ func TestEmptyReplica(t *testing.T) {
 	for seed := range int64(6) {
 		s := scatter(t, rand.New(rand.NewSource(seed)), querytest.Random(seed, 40))
 		req := search.Request{Query: "{ } > { }", Limit: 10000}
-		want, err := search.Run(t.Context(), s.sources(), req)
+		want, err := querytest.RunSearch(t.Context(), s.sources(), req)
 		if err != nil || len(want.Traces) == 0 {
 			t.Fatal(err)
 		}
@@ -392,7 +387,7 @@ func TestEmptyReplica(t *testing.T) {
 		}
 		s.down = fmt.Sprint((k + 1) % replicas)
 		got, err = s.run(t, query.Request{Search: &req}, false)
-		if err != nil || !strings.Contains(strings.Join(got.Missing, "; "), s.empty+" may lack some") {
+		if err != nil || !strings.Contains(strings.Join(gap.Texts(got.Missing), "; "), s.empty+" may lack some") {
 			t.Errorf("seed %d: no word of missing spans: %v %v", seed, err, got)
 			continue
 		}
@@ -432,7 +427,7 @@ func TestSpansCountOnce(t *testing.T) {
 				continue // sums of floats depend on the order
 			}
 			req := metrics.Request{Query: text, Start: querytest.Epoch + 7e9, End: querytest.Epoch + 3400e9, Step: 60e9}
-			want, err := executor.Run(t.Context(), &query.Request{Metrics: &req}, s.sources(), 1)
+			want, err := executor.NewQuery(&query.Request{Metrics: &req}, nil, s.sources()).Run(t.Context(), 1)
 			if err != nil {
 				t.Fatalf("seed %d: %s: %v", seed, text, err)
 			}
@@ -463,7 +458,7 @@ func TestRootsAcrossJobs(t *testing.T) {
 			req := metrics.Request{Query: spans + function, Start: querytest.Epoch, End: querytest.Epoch + 3600e9, Step: 600e9}
 			joined := req
 			joined.Query = spans + " | { span:childCount >= 0 }" + function
-			want, err := executor.Run(t.Context(), &query.Request{Metrics: &joined}, s.sources(), 1)
+			want, err := executor.NewQuery(&query.Request{Metrics: &joined}, nil, s.sources()).Run(t.Context(), 1)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -507,7 +502,7 @@ func TestBlocksOfWholeSteps(t *testing.T) {
 func TestTraceWithoutBucket(t *testing.T) {
 	s := &stub{addrs: []string{"q1"}, blocks: []Block{{ID: "b"}}, run: func(_ context.Context, _ string, job *query.Job) (*query.Response, error) {
 		if job.IsExcluded()("b") {
-			return &query.Response{Missing: []string{"block b: connection refused"}}, nil
+			return &query.Response{Missing: []gap.Gap{{Text: "block b: connection refused"}}}, nil
 		}
 		return &query.Response{Trace: querytest.Random(1, 1)[0]}, nil
 	}}

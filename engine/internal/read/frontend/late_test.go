@@ -11,6 +11,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/engine/internal/query/metrics"
 	"github.com/ringctl/ringctl/engine/internal/query/querytest"
+	"github.com/ringctl/ringctl/engine/internal/support/gap"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
@@ -86,7 +87,7 @@ func TestLateSpansThatNeverSettleMarkTheResult(t *testing.T) {
 	rounds := 1
 	for ; p.checkLate(response) != nil; rounds++ {
 	}
-	if got := strings.Join(response.Missing, ";"); rounds != lateRounds || !strings.Contains(got, "may count twice") {
+	if got := strings.Join(gap.Texts(response.Missing), ";"); rounds != lateRounds || !strings.Contains(got, "may count twice") {
 		t.Errorf("got the gaps %q after %d rounds, want one after %d", got, rounds, lateRounds)
 	}
 }

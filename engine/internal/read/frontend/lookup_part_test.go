@@ -13,6 +13,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/engine/internal/query/querytest"
+	"github.com/ringctl/ringctl/engine/internal/support/gap"
 	"github.com/ringctl/ringctl/internal/testing/script"
 )
 
@@ -47,7 +48,7 @@ func (l *lookups) RunJob(_ context.Context, _ string, job *query.Job) (*query.Re
 	case 1, 2:
 		return &query.Response{Trace: l.traces[n-1]}, nil
 	case 3:
-		return &query.Response{Trace: l.traces[0], Missing: []string{"block 7"}}, nil
+		return &query.Response{Trace: l.traces[0], Missing: []gap.Gap{{Text: "block 7"}}}, nil
 	}
 	return &query.Response{}, nil
 }

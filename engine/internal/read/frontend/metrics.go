@@ -142,7 +142,7 @@ func (s *session) recount(plan *metrics.Plan, w timeRange, found *result) error 
 		if err != nil {
 			return nil, err
 		}
-		found.AddGaps(second.AllGaps()...)
+		found.AddGaps(second.Gaps()...)
 		return second.Metrics, nil
 	})
 }
@@ -162,7 +162,7 @@ func (s *session) finishMetrics(plan *metrics.Plan, r *result, memory responseMe
 	for i := range answer.Series {
 		answer.Series[i].Labels = withoutRepeats(answer.Series[i].Labels)
 	}
-	return &metricsResult{result: r, SeriesSet: answer, missing: gap.Summary(append(r.AllGaps(), answer.Lacks...))}, nil
+	return &metricsResult{result: r, SeriesSet: answer, missing: gap.Summary(append(r.Gaps(), answer.Partial...))}, nil
 }
 
 // withoutRepeats returns the labels of a series with each key once, although by() may name an attribute twice. Grafana

@@ -36,8 +36,6 @@ func (f *Frontend) recordOutcome(op string, took time.Duration, err error) {
 }
 
 // FailedQueries counts all queries that have failed for a fault of the cluster, or have run out of time.
-//
-// Not for use outside this module.
 func (f *Frontend) FailedQueries() uint64 { return f.failed.Load() }
 
 // Failures counts the latest queries of the kind that fails most, if one has failed in the last seconds; otherwise it

@@ -12,6 +12,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/engine/internal/query/search"
+	"github.com/ringctl/ringctl/engine/internal/support/gap"
 )
 
 func TestAQueryThatOutlastsItsListOfBlocksStartsAgainOrIsPartial(t *testing.T) {
@@ -41,7 +42,7 @@ func TestAQueryThatOutlastsItsListOfBlocksStartsAgainOrIsPartial(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		got := strings.Join(found.Missing, ";")
+		got := strings.Join(gap.Texts(found.Missing), ";")
 		if strings.Contains(got, "went into blocks") != c.partial || rounds != c.rounds {
 			t.Errorf("%+v: got the gaps %q after %d rounds", c, got, rounds)
 		}

@@ -37,7 +37,7 @@ func (s *session) showsPartial() { s.refusePartial = s.refusePartial && s.choseP
 
 // checkComplete returns an error for a partial result that the client must not get.
 func (s *session) checkComplete(r *result) error {
-	missing, gaps := r.missing(), r.AllGaps()
+	missing, gaps := r.missing(), r.Gaps()
 	if !s.refusePartial || !slices.ContainsFunc(gaps, func(g gap.Gap) bool { return g.Code != gap.Rare }) {
 		return nil
 	}

@@ -22,7 +22,7 @@ type result struct {
 }
 
 // missing returns what the client is told about the gaps of the result.
-func (r *result) missing() []string { return gap.Summary(r.AllGaps()) }
+func (r *result) missing() []string { return gap.Summary(r.Gaps()) }
 
 // run executes a request for the tenants of the session, one after the other.
 func (s *session) run(req query.Request, w timeRange) (*result, error) {
@@ -111,9 +111,6 @@ func (s *session) runRound(req query.Request, w timeRange, late lateness) (*resu
 	switch {
 	case errors.Is(err, errContinued):
 		late.continued = true
-		return s.runRound(req, w, late)
-	case errors.Is(err, errWaited):
-		req.Waits = query.WaitsCovered
 		return s.runRound(req, w, late)
 	case errors.Is(err, errOverdue):
 		return s.runRound(req, w, late)

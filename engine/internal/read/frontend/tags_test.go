@@ -30,9 +30,9 @@ func (inMemory) Overlapping(string, int64, int64) ([]Block, []string) { return n
 func (inMemory) Healthy() []string                                    { return []string{"querier-1"} }
 
 func (m inMemory) RunJob(ctx context.Context, _ string, p *query.Job) (*query.Response, error) {
-	a, err := executor.Run(ctx, &p.Request, m.sources, 1)
+	a, err := executor.NewQuery(&p.Request, nil, m.sources).Run(ctx, 1)
 	if err == nil {
-		a.Missing = append(a.Missing, m.missing...)
+		a.AddGaps(gapsOf(m.missing...)...)
 	}
 	return a, peer.StatusOf(err)
 }

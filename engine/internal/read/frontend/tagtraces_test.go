@@ -40,7 +40,7 @@ func TestTagsOfWholeTracesAcrossJobs(t *testing.T) {
 			s.rings = ringsOfOwners()
 		}
 		for _, req := range requests {
-			want, ofOnePlace := executor.Run(t.Context(), &req, s.sources(), 1)
+			want, ofOnePlace := executor.NewQuery(&req, nil, s.sources()).Run(t.Context(), 1)
 			got, err := s.run(t, req, r.Intn(2) == 0)
 			if err != nil || ofOnePlace != nil {
 				t.Fatal(seed, err, ofOnePlace)

@@ -41,7 +41,7 @@ type decline struct {
 	has  func(token uint32) bool // nil for all tokens
 }
 
-func newDecline(view uint64, tokens []dedup.TokenRange) *decline {
+func newDecline(view uint64, tokens []ring.TokenRange) *decline {
 	if dedup.HasAllTokens(tokens) {
 		return &decline{view: view}
 	}

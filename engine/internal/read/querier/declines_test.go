@@ -14,6 +14,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/node/peer"
 	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/engine/internal/query/dedup"
+	"github.com/ringctl/ringctl/engine/internal/query/querytest"
 	"github.com/ringctl/ringctl/engine/internal/support/gap"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
@@ -22,7 +23,7 @@ import (
 
 // newOwners are replicas that lack the spans of some tokens.
 type newOwners struct {
-	lacks map[string][]dedup.TokenRange
+	lacks map[string][]ring.TokenRange
 
 	mu    sync.Mutex
 	calls []string // a replica, with "?" if it has declined and "!" if the querier has insisted
@@ -31,9 +32,9 @@ type newOwners struct {
 func (n *newOwners) Query(_ context.Context, addr string, _ peer.Role, q *query.Request) (*query.Response, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	response, lacks := q.EmptyResponse(), dedup.HasToken(append([]dedup.TokenRange{}, n.lacks[addr]...))
+	response, lacks := q.EmptyResponse(), dedup.HasToken(append([]ring.TokenRange{}, n.lacks[addr]...))
 	switch {
-	case !slices.ContainsFunc(q.Metrics.Tokens, func(t dedup.TokenRange) bool { return lacks(t.First) || lacks(t.Last) }):
+	case !slices.ContainsFunc(q.Metrics.Tokens, func(t ring.TokenRange) bool { return lacks(t.First) || lacks(t.Last) }):
 	case q.MayDecline:
 		response.SetUnconfirmed(gap.New(gap.Copying, "new owner"))
 		response.Declined, addr = n.lacks[addr], addr+"?"
@@ -60,8 +61,8 @@ func ringsOf(ingesters *ring.Ring) *Rings {
 
 // Replica a is in the querier's zone. Each case lists the calls of two counts in a row, and of one much later.
 func TestDeclinedTokensGoToTheirOtherOwners(t *testing.T) {
-	all := []dedup.TokenRange{{Last: ^uint32(0)}}
-	for want, lacks := range map[string]map[string][]dedup.TokenRange{
+	all := []ring.TokenRange{{Last: ^uint32(0)}}
+	for want, lacks := range map[string]map[string][]ring.TokenRange{
 		"a; a; a":                {},
 		"a a? b; a b; a a? b":    {"a": {{First: 0, Last: 99}}},
 		"a? b; b; a? b":          {"a": all},
@@ -73,7 +74,7 @@ func TestDeclinedTokensGoToTheirOtherOwners(t *testing.T) {
 			d.Instances["b"] = ring.Instance{ID: "b", Addr: "b", Zone: "far", Tokens: []uint32{200}}
 			rings := ringsOf(ring.New(d, ring.Config{ReplicationFactor: 2}))
 			replicas := &newOwners{lacks: lacks}
-			q := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: time.Minute}, rings, &cluster{}, replicas)
+			q := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: time.Minute}, rings, querytest.Blocks(new(cluster).Open), replicas)
 			var got []string
 			for _, pause := range []time.Duration{0, time.Second, declinedFor} {
 				time.Sleep(pause)
@@ -112,8 +113,8 @@ func TestADeclineDoesNotWaitForTheOtherReplicas(t *testing.T) {
 			d.Instances[id] = ring.Instance{ID: id, Addr: id, Zone: zone, Tokens: []uint32{100 * uint32(n+1)}}
 		}
 		rings := ringsOf(ring.New(d, ring.Config{ReplicationFactor: 2, ZoneAwareness: true}))
-		replicas := &slowOwners{newOwners{lacks: map[string][]dedup.TokenRange{"near-0": {{Last: ^uint32(0)}}}}}
-		q := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: time.Minute}, rings, &cluster{}, replicas)
+		replicas := &slowOwners{newOwners{lacks: map[string][]ring.TokenRange{"near-0": {{Last: ^uint32(0)}}}}}
+		q := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: time.Minute}, rings, querytest.Blocks(new(cluster).Open), replicas)
 		began := time.Now()
 		response, err := q.RunJob(t.Context(), &query.Job{Request: countRequest(), Recent: true})
 		slices.Sort(replicas.calls)
@@ -148,12 +149,12 @@ func TestLaterDeclinesShareARoundAndDoNotWaitForResults(t *testing.T) {
 			d.Instances[id] = ring.Instance{ID: id, Addr: id, Zone: zone, Tokens: []uint32{100 * uint32(n+1)}}
 		}
 		rings := ringsOf(ring.New(d, ring.Config{ReplicationFactor: 2, ZoneAwareness: true}))
-		all := []dedup.TokenRange{{Last: ^uint32(0)}}
+		all := []ring.TokenRange{{Last: ^uint32(0)}}
 		replicas := &lateDecliners{delays: map[string]time.Duration{
 			"near-0": time.Millisecond, "near-1": 10 * time.Millisecond, "near-2": 30 * time.Millisecond,
 		}}
-		replicas.lacks = map[string][]dedup.TokenRange{"near-0": all, "near-1": all, "near-2": all}
-		q := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: time.Minute}, rings, &cluster{}, replicas)
+		replicas.lacks = map[string][]ring.TokenRange{"near-0": all, "near-1": all, "near-2": all}
+		q := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: time.Minute}, rings, querytest.Blocks(new(cluster).Open), replicas)
 		began := time.Now()
 		response, err := q.RunJob(t.Context(), &query.Job{Request: countRequest(), Recent: true})
 		slices.Sort(replicas.calls)

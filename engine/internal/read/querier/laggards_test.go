@@ -10,6 +10,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/columnar"
 	"github.com/ringctl/ringctl/engine/internal/node/peer"
 	"github.com/ringctl/ringctl/engine/internal/query"
+	"github.com/ringctl/ringctl/engine/internal/query/querytest"
 	"github.com/ringctl/ringctl/engine/internal/query/search"
 )
 
@@ -35,7 +36,7 @@ func TestASearchMissesALastCopyOnAReplicaThatItTakesForUnhealthy(t *testing.T) {
 	for holder, want := range map[string]int{"a": 1, "b": 0} {
 		c := &cluster{plan: plan, sources: map[string]columnar.Source{"b": spans(t, 5)}}
 		h := withSpans{slow{c, nil}, []string{holder}}
-		q := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: 10 * time.Second}, h, h, h)
+		q := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: 10 * time.Second}, h, querytest.Blocks(h.Open), h)
 		response, err := q.RunJob(t.Context(), &query.Job{Request: searching, Recent: true})
 		if err != nil || len(response.Missing) != want {
 			t.Errorf("%s may have the last copy: got %+v, %v; want %d gaps", holder, response, err, want)
@@ -72,7 +73,7 @@ func TestQueriesAvoidAKnownSlowReplica(t *testing.T) {
 			sources := map[string]columnar.Source{"a": spans(t, 5), "b": spans(t, 5), "c": spans(t, 5)}
 			takes := map[string]time.Duration{"a": long, "b": fast, "c": fast}
 			h := withSpans{slow{&cluster{plan: c.plan, sources: sources}, takes}, c.soleHolders}
-			q := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: 10 * time.Second}, h, h, h)
+			q := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: 10 * time.Second}, h, querytest.Blocks(h.Open), h)
 			var got durations
 			for n := range c.want {
 				if n == 3 {

@@ -14,7 +14,9 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/node/peer"
 	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/engine/internal/query/metrics"
+	"github.com/ringctl/ringctl/engine/internal/query/querytest"
 	"github.com/ringctl/ringctl/engine/internal/support/budget"
+	"github.com/ringctl/ringctl/engine/internal/support/gap"
 	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
@@ -56,7 +58,7 @@ func owners(shares ...[]string) func(Excluded) Plan {
 					continue next
 				}
 			}
-			p.Missing = append(p.Missing, "no owner answers")
+			p.Missing = append(p.Missing, gap.Gap{Text: "no owner answers"})
 		}
 		return p
 	}
@@ -79,13 +81,13 @@ func runSlowly(t *testing.T, s slow, req query.Request) (got outcome, detail str
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
-		q, began := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: 10 * time.Second}, s, s, s), time.Now()
+		q, began := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: 10 * time.Second}, s, querytest.Blocks(s.Open), s), time.Now()
 		response, err := q.RunJob(ctx, &query.Job{Request: req, Recent: true, Blocks: []string{"block"}})
 		if got = (outcome{after: time.Since(began), code: status.Code(err)}); err != nil {
 			detail = err.Error()
 			return
 		}
-		got.partial, detail = len(response.Missing) > 0, strings.Join(response.Missing, "; ")
+		got.partial, detail = len(response.Missing) > 0, strings.Join(gap.Texts(response.Missing), "; ")
 	})
 	return got, detail
 }

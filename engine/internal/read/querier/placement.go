@@ -27,7 +27,7 @@ type Placement struct {
 	// PathChanged says that replicas of the other role may have spans that are in no listed block yet.
 	PathChanged bool
 	// WasPushed says that distributors have lately sent spans directly to the partitions, so live-stores may still have
-	// some that are in no listed block. Not for use outside this module.
+	// some that are in no listed block.
 	WasPushed bool
 }
 

@@ -11,7 +11,6 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/columnar"
 	"github.com/ringctl/ringctl/engine/internal/node/peer"
 	"github.com/ringctl/ringctl/engine/internal/query"
-	"github.com/ringctl/ringctl/engine/internal/query/dedup"
 	"github.com/ringctl/ringctl/engine/internal/support/gap"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
@@ -21,8 +20,7 @@ import (
 type Plan struct {
 	Replicas []Replica
 	Local    []columnar.Source // of replicas in this process that share their spans with no other
-	Missing  []string          // spans that no replica can return, and why
-	Lacks    []gap.Gap         // the gaps that Missing describes
+	Missing  []gap.Gap         // spans that no replica can return, and why
 	// Covered reports whether the other replicas have all spans without the excluded ones. Nil: they have not.
 	Covered func(Excluded) bool
 	// Unhealthy are the replicas that are left out. They are why the others may not cover one that fails.
@@ -49,8 +47,7 @@ func (p *Plan) addUnreachable(inUse bool, gaps ...gap.Gap) {
 
 // AddGaps records spans that no replica can return.
 func (p *Plan) AddGaps(gaps ...gap.Gap) {
-	p.Lacks = append(p.Lacks, gaps...)
-	p.Missing = append(p.Missing, gap.Texts(gaps)...)
+	p.Missing = append(p.Missing, gaps...)
 }
 
 // Replica is a replica to query.
@@ -58,7 +55,7 @@ type Replica struct {
 	ID, Addr string
 	Role     peer.Role
 	// Tokens and RecentBlockTokens select the traces that the replica counts, see [query.Request.WithTokens].
-	Tokens, RecentBlockTokens []dedup.TokenRange
+	Tokens, RecentBlockTokens []ring.TokenRange
 	// Former says that the tenant's spans go to replicas of the other role now.
 	Former bool
 	// ReadsRecentBlocks says that the replica reads the recent blocks of the request as well.
@@ -78,7 +75,7 @@ type Replica struct {
 	Moved bool
 	disk  uint64 // see [query.Request]
 	// share has the tokens for which the replica answers if traces are joined across write paths.
-	share []dedup.TokenRange
+	share []ring.TokenRange
 }
 
 // ReplicaKey identifies a replica: a process may run one of each role.
@@ -204,7 +201,7 @@ func (r *placed) planIngesters(
 	replica := Replica{Role: peer.RoleIngester, ReadsRecentBlocks: true, View: all.OwnersHash()}
 	replica.Placement = r.settings(peer.RoleIngester)
 	if r.at.InPartitions { // live-stores count the recent blocks; ingesters may hold spans from before
-		replica.ReadsRecentBlocks, replica.RecentBlockTokens = countsSpans(q), []dedup.TokenRange{}
+		replica.ReadsRecentBlocks, replica.RecentBlockTokens = countsSpans(q), []ring.TokenRange{}
 		replica.Former = true
 	}
 	if q.CountOnce() {
@@ -303,7 +300,7 @@ func (r *placed) divideTokens(p *Plan, q *query.Request, template Replica, exclu
 		if last := len(*share) - 1; last >= 0 && (*share)[last].Last+1 == keys.First {
 			(*share)[last].Last = keys.Last
 		} else {
-			*share = append(*share, dedup.TokenRange(keys))
+			*share = append(*share, ring.TokenRange(keys))
 		}
 	}
 	for _, n := range shares {
@@ -403,7 +400,7 @@ func (r *placed) planLiveStores(
 			gap.New(gap.Unreachable, "recent spans of livestore-partitions: %v; see: ringctl partitions", err))
 	}
 	if q.CountOnce() {
-		shares := map[int32][]dedup.TokenRange{}
+		shares := map[int32][]ring.TokenRange{}
 		if inUse {
 			shares = dividePartitions(r.shard(partitions, q.Tenant), plan.Sets)
 		}
@@ -475,7 +472,7 @@ func lastMove(partitions *partition.Ring) (last int64) {
 // went to this partition only for a while; the recent blocks are divided by tokens. A metrics request about whole traces is
 // the exception: each trace must be evaluated in one place.
 func (r *placed) chooseOwner(p *Plan, q *query.Request, set partition.PartitionSet, excluded Excluded,
-	share []dedup.TokenRange,
+	share []ring.TokenRange,
 	partitions *partition.Ring, view uint64) {
 	declined := func(i *ring.Instance) bool { // an owner of a partition has all its tokens, or none
 		d := excluded[ReplicaKey{peer.RoleLiveStore, i.ID}].declined
@@ -510,14 +507,14 @@ func (r *placed) chooseOwner(p *Plan, q *query.Request, set partition.PartitionS
 		replica.Split = &query.Split{Share: share}
 	}
 	if countsSpans(q) {
-		replica.ReadsRecentBlocks, replica.Tokens, replica.RecentBlockTokens = true, nil, append([]dedup.TokenRange{}, share...)
+		replica.ReadsRecentBlocks, replica.Tokens, replica.RecentBlockTokens = true, nil, append([]ring.TokenRange{}, share...)
 	}
 	p.Replicas = append(p.Replicas, replica)
 }
 
 // dividePartitions divides the tokens between the ACTIVE partitions. The tokens of one that cannot be queried go to another.
-func dividePartitions(partitions *partition.Ring, sets []partition.PartitionSet) map[int32][]dedup.TokenRange {
-	shares := map[int32][]dedup.TokenRange{}
+func dividePartitions(partitions *partition.Ring, sets []partition.PartitionSet) map[int32][]ring.TokenRange {
+	shares := map[int32][]ring.TokenRange{}
 	if len(sets) == 0 {
 		return shares
 	}
@@ -533,7 +530,7 @@ func dividePartitions(partitions *partition.Ring, sets []partition.PartitionSet)
 		if err != nil || !slices.ContainsFunc(sets, func(s partition.PartitionSet) bool { return s.Partition == id }) {
 			id = sets[0].Partition
 		}
-		shares[id] = append(shares[id], dedup.TokenRange{First: first, Last: last})
+		shares[id] = append(shares[id], ring.TokenRange{First: first, Last: last})
 	}
 	from := uint32(0)
 	for _, t := range slices.Compact(tokens) {

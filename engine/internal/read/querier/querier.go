@@ -16,7 +16,6 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"github.com/ringctl/ringctl/engine/internal/columnar"
 	"github.com/ringctl/ringctl/engine/internal/node/peer"
 	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/engine/internal/query/dedup"
@@ -27,11 +26,6 @@ import (
 // Planner chooses the replicas for a request.
 type Planner interface {
 	Plan(q *query.Request, excluded Excluded) Plan
-}
-
-// Blocks opens the blocks of the bucket.
-type Blocks interface {
-	Open(ctx context.Context, tenantID, id string) (columnar.Source, error)
 }
 
 // Replicas queries replicas on other nodes.
@@ -55,7 +49,7 @@ type Config struct {
 type Querier struct {
 	cfg      Config
 	planner  Planner
-	blocks   Blocks
+	blocks   executor.Blocks
 	replicas Replicas
 	slots    *slots
 	laggards *laggards
@@ -63,7 +57,7 @@ type Querier struct {
 }
 
 // New creates a querier.
-func New(cfg Config, planner Planner, blocks Blocks, replicas Replicas) *Querier {
+func New(cfg Config, planner Planner, blocks executor.Blocks, replicas Replicas) *Querier {
 	return &Querier{
 		cfg: cfg, planner: planner, blocks: blocks, replicas: replicas, slots: newSlots(cfg.Concurrent, cfg.PerTenant),
 		laggards: &laggards{last: map[ReplicaKey]lag{}}, declines: new(declines),

@@ -23,6 +23,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/query/querytest"
 	"github.com/ringctl/ringctl/engine/internal/query/search"
 	"github.com/ringctl/ringctl/engine/internal/query/tags"
+	"github.com/ringctl/ringctl/engine/internal/support/gap"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/spans/trace"
@@ -94,13 +95,13 @@ func (c *cluster) Query(ctx context.Context, addr string, _ peer.Role, q *query.
 		return nil, err
 	}
 	if why := c.incomplete[addr]; why != "" && q.Confirm {
-		return &query.Response{Incomplete: why}, nil
+		return &query.Response{Incomplete: gap.Gap{Text: why}}, nil
 	}
 	held, own := []columnar.Source{c.sources[addr]}, c.own[addr]
 	if !slices.Contains(q.OwnBlocks, own) {
-		return executor.Run(ctx, q, held, 1)
+		return executor.NewQuery(q, nil, held).Run(ctx, 1)
 	}
-	response, err := executor.Run(ctx, q, append(held, c.sources[own]), 1)
+	response, err := executor.NewQuery(q, nil, append(held, c.sources[own])).Run(ctx, 1)
 	if err == nil {
 		response.OwnBlocks = []string{own}
 	}
@@ -108,7 +109,7 @@ func (c *cluster) Query(ctx context.Context, addr string, _ peer.Role, q *query.
 }
 
 func (c *cluster) querier() *Querier {
-	return New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: time.Minute}, c, c, c)
+	return New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: time.Minute}, c, querytest.Blocks(c.Open), c)
 }
 
 func searchRequest() query.Request {
@@ -209,7 +210,7 @@ func TestFailures(t *testing.T) {
 		{"older release", Plan{Replicas: two, Covered: needs("k1")}, map[string]error{"k2": errOldRelease}, nil, "", codes.OK},
 		{"older release, no other replica", Plan{Replicas: two, Covered: needs("k2")}, map[string]error{"k2": errOldRelease}, nil, "recent spans of k2: the request needs protocol version 2", codes.OK},
 		{"coverage unknown", Plan{Replicas: two}, map[string]error{"k2": errDown}, nil, "recent spans of k2", codes.OK},
-		{"missing in the plan", Plan{Replicas: two, Missing: []string{"partition 7"}}, nil, nil, "partition 7", codes.OK},
+		{"missing in the plan", Plan{Replicas: two, Missing: []gap.Gap{{Text: "partition 7"}}}, nil, nil, "partition 7", codes.OK},
 		{"block gone", Plan{Replicas: two}, nil, []string{"b9"}, "block b9: no such block", codes.OK},
 		{"all fail", Plan{Replicas: two}, map[string]error{"k1": errDown, "k2": errDown}, nil, "", codes.Unavailable},
 		{"invalid request", Plan{Replicas: two, Covered: needs("k1")}, map[string]error{"k2": status.Error(codes.InvalidArgument, "no")}, nil, "", codes.InvalidArgument},
@@ -224,7 +225,7 @@ func TestFailures(t *testing.T) {
 			if err != nil {
 				return
 			}
-			if got := strings.Join(a.Missing, "; "); (tt.missing == "") != (got == "") || !strings.Contains(got, tt.missing) {
+			if got := strings.Join(gap.Texts(a.Missing), "; "); (tt.missing == "") != (got == "") || !strings.Contains(got, tt.missing) {
 				t.Errorf("missing %q, want %q", got, tt.missing)
 			}
 			if matched(t, a) != 5 {
@@ -280,7 +281,7 @@ func TestCountsComeFromConfirmedReplicas(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if got := strings.Join(a.Missing, "; "); (tt.missing == "") != (got == "") || !strings.Contains(got, tt.missing) {
+			if got := strings.Join(gap.Texts(a.Missing), "; "); (tt.missing == "") != (got == "") || !strings.Contains(got, tt.missing) {
 				t.Errorf("missing %q, want %q", got, tt.missing)
 			}
 			plan, err := metrics.Prepare(req)
@@ -331,7 +332,7 @@ func TestTheLastPlanDecidesWhatIsReadHere(t *testing.T) {
 	for from, first := range kinds {
 		for to, last := range kinds {
 			synctest.Test(t, func(t *testing.T) {
-				first.Missing, first.Settling = []string{"a replica is starting"}, true
+				first.Missing, first.Settling = []gap.Gap{{Text: "a replica is starting"}}, true
 				plans := []Plan{first, last}
 				c := &cluster{sources: map[string]columnar.Source{"b1": spans(t, 5), counts.Addr: spans(t, 5)}}
 				c.plan = func(Excluded) (next Plan) {
@@ -396,7 +397,7 @@ func TestSlowReplicaIsLeftOut(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := &cluster{plan: always(Plan{Replicas: []Replica{replicaOf("k1")}}), hang: make(chan struct{}), sources: map[string]columnar.Source{"b1": spans(t, 5)}}
 		a, err := c.querier().RunJob(t.Context(), &query.Job{Request: searchRequest(), Recent: true, Blocks: []string{"b1"}})
-		if err != nil || matched(t, a) != 5 || !strings.Contains(strings.Join(a.Missing, ""), "recent spans of k1") {
+		if err != nil || matched(t, a) != 5 || !strings.Contains(strings.Join(gap.Texts(a.Missing), ""), "recent spans of k1") {
 			t.Errorf("%v %+v", err, a)
 		}
 	})
@@ -441,7 +442,7 @@ func TestGapNamesUnhealthyReplicas(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if got := strings.Join(a.Missing, "; "); got != want {
+			if got := strings.Join(gap.Texts(a.Missing), "; "); got != want {
 				t.Errorf("in partitions: %v: got the gaps %q, want %q", inPartitions, got, want)
 			}
 		}

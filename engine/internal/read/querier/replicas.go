@@ -57,7 +57,7 @@ func (q *Querier) queryReplicas(ctx context.Context, plan Plan, g *merger) (last
 		waited := time.Since(began)
 		patient := goesOn && waited < cmp.Or(q.cfg.MaxWait, copyWait)
 		mayWait := patient && waited < changeWait
-		gaps := slices.Concat(gap.Match(plan.Missing, plan.Lacks), r.thinGaps(), r.soleHolderGaps())
+		gaps := slices.Concat(plan.Missing, r.thinGaps(), r.soleHolderGaps())
 		covered := plan.Covered != nil && plan.Covered(r.excluded)
 		if r.formerHolds {
 			gaps = slices.Concat(gaps, plan.IfHeld)

@@ -8,6 +8,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/engine/internal/query/dedup"
 	"github.com/ringctl/ringctl/engine/internal/support/gap"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
@@ -19,17 +20,7 @@ import (
 // stray gets one host, which receives the spans of all others; they leave the trace out. If a replica fails in a later
 // step, the caller plans again, as it does after the first.
 func (r *round) joinSplitTraces(ctx context.Context, replicas []Replica, responses []*query.Response) {
-	strays := slices.ContainsFunc(responses, hasStrays)
-	older := r.olderRelease(replicas, responses, strays)
-	if !strays {
-		return
-	}
-	if older {
-		replicas = slices.Clone(replicas)
-		for i := range replicas { // evaluates the parts apart
-			replicas[i].Split = nil
-		}
-		copy(responses, r.queryAll(ctx, replicas, func(i int) bool { return responses[i] != nil }))
+	if !slices.ContainsFunc(responses, hasStrays) {
 		return
 	}
 	replicas, hosts := assignStrays(r.q.Tenant, replicas, responses)
@@ -40,7 +31,7 @@ func (r *round) joinSplitTraces(ctx context.Context, replicas []Replica, respons
 		if sent == nil || sent.Split == nil {
 			continue
 		}
-		r.miss(sent.AllGaps())
+		r.miss(sent.Gaps())
 		for _, part := range sent.Split.Parts {
 			if host := hosts[part.ID]; host != nil {
 				host.Parts = append(host.Parts, part.OTLP...)
@@ -50,7 +41,7 @@ func (r *round) joinSplitTraces(ctx context.Context, replicas []Replica, respons
 
 	for i := range replicas {
 		if joins(i) {
-			r.miss(responses[i].AllGaps())
+			r.miss(responses[i].Gaps())
 			replicas[i].Split.Step = query.EvaluateHosted
 		}
 	}
@@ -112,7 +103,7 @@ func (r *round) splitByPath(ctx context.Context, replicas []Replica, responses [
 	for i := range replicas {
 		switch to := &replicas[i]; {
 		case holds(i):
-			to.Split = &query.Split{Share: []dedup.TokenRange{}}
+			to.Split = &query.Split{Share: []ring.TokenRange{}}
 		case !to.Former && to.Split == nil && responses[i] != nil: // it is the only place for its traces on its path
 			to.Split, responses[i].Split = &query.Split{Share: to.share}, &query.SplitReport{}
 		}
@@ -133,20 +124,6 @@ func (r *round) splitByPath(ctx context.Context, replicas []Replica, responses [
 }
 
 func hasStrays(r *query.Response) bool { return r != nil && r.Split != nil && len(r.Split.Strays) > 0 }
-
-// olderRelease reports whether a replica has ignored the split, and records a gap if traces may be split.
-func (r *round) olderRelease(replicas []Replica, responses []*query.Response, strays bool) (found bool) {
-	for i, to := range replicas {
-		if to.Split != nil && responses[i] != nil && responses[i].Split == nil {
-			found = true
-			if r.q.WholeTraces && (strays || to.Moved) {
-				r.miss([]gap.Gap{gap.New(gap.Inconsistent, "traces that continued in another partition: %s runs an "+
-					"older release, which evaluates their parts separately; see: ringctl partitions", to.ID)})
-			}
-		}
-	}
-	return found
-}
 
 // assignStrays makes the first replica that has a stray its host. It returns copies of the replicas for the second
 // step, and the split of the host of each stray.

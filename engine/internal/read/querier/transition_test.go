@@ -9,6 +9,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/columnar"
 	"github.com/ringctl/ringctl/engine/internal/node/peer"
 	"github.com/ringctl/ringctl/engine/internal/query"
+	"github.com/ringctl/ringctl/engine/internal/query/querytest"
 	"github.com/ringctl/ringctl/engine/internal/support/gap"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
@@ -85,7 +86,7 @@ func TestQueryWaitsForTheOnlyOwnerWhileItCopies(t *testing.T) {
 			request.WholeTraces = true
 			ctx, cancel := context.WithTimeout(t.Context(), c.timeout)
 			defer cancel()
-			q := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: time.Minute, MaxWait: c.maxWait}, nodes, nodes,
+			q := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: time.Minute, MaxWait: c.maxWait}, nodes, querytest.Blocks(nodes.Open),
 				unconfirming{nodes, began.Add(c.lasts), c.why})
 			got, err := q.RunJob(ctx, &query.Job{Request: request, Recent: true})
 			if err != nil || len(got.Missing) != c.gaps || time.Since(began) > c.within {
@@ -113,7 +114,7 @@ func TestUnusedWritePathLeavesAGapOnlyIfItHasSpans(t *testing.T) {
 		former.Former = true
 		nodes := &cluster{sources: map[string]columnar.Source{"a": spans(t, 5)}, plan: always(Plan{
 			Replicas: []Replica{former}, IfHeld: []gap.Gap{gap.New(gap.Unreachable, "partition 1")}})}
-		q := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: time.Minute}, nodes, nodes, holding{nodes, holds})
+		q := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: time.Minute}, nodes, querytest.Blocks(nodes.Open), holding{nodes, holds})
 		got, err := q.RunJob(t.Context(), &query.Job{Request: searchRequest(), Recent: true})
 		if err != nil || (len(got.Missing) > 0) != holds {
 			t.Errorf("got %+v and %v, want a gap: %v", got, err, holds)
@@ -143,7 +144,7 @@ func TestOneHolderMakesTheWholeFormerPathCheck(t *testing.T) {
 			plan.Replicas = append(plan.Replicas, former)
 		}
 		nodes := &cluster{sources: map[string]columnar.Source{"a": spans(t, 2), "b": spans(t, 5)}, plan: always(plan)}
-		q := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: time.Minute}, nodes, nodes, repairing{nodes, holder})
+		q := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: time.Minute}, nodes, querytest.Blocks(nodes.Open), repairing{nodes, holder})
 		got, err := q.RunJob(t.Context(), &query.Job{Request: searchRequest(), Recent: true})
 		if err != nil {
 			t.Fatal(err)

@@ -13,6 +13,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/engine/internal/replication/replica"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 )
@@ -40,10 +41,12 @@ func New(r *replica.Replica, owned Partition, now func() time.Time) *LiveStore {
 const gossipDelay = 5 * time.Second
 
 // Push stores spans, see [replica.Replica.Push].
-func (l *LiveStore) Push(ctx context.Context, tenantID string, otlp []byte, received time.Time) error {
+func (l *LiveStore) Push(
+	ctx context.Context, tenantID string, otlp []byte, received time.Time, by *query.Placement,
+) error {
 	p, ok := l.owned.Current()
 	if ok && p.State == partition.Inactive && l.now().Sub(time.Unix(p.StateTimestamp, 0)) > gossipDelay {
 		return status.Errorf(codes.Unavailable, "partition %d is INACTIVE and accepts no spans; see: ringctl partitions", l.owned.ID())
 	}
-	return l.Replica.Push(ctx, tenantID, otlp, received)
+	return l.Replica.Push(ctx, tenantID, otlp, received, by)
 }

@@ -64,7 +64,7 @@ func TestInactivePartitionRefusesSpans(t *testing.T) {
 	} {
 		o.state, o.since, o.gone = tt.state, now.Add(-tt.ago), tt.gone
 		id := trace.ID{byte(n), 1}
-		err := l.Push(t.Context(), "x", export(id), time.Now())
+		err := l.Push(t.Context(), "x", export(id), time.Now(), nil)
 		if status.Code(err) != tt.code {
 			t.Errorf("%s: %v", tt.name, err)
 		}

@@ -16,7 +16,6 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
-	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -201,14 +200,6 @@ func (r *Register) Absent() []ringapi.Absence {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return judge(r.missedHere(v))
-}
-
-// KnowsOthers reports whether another process has left a record. The records then replace the guesses that a cluster of
-// an earlier release needs.
-func (r *Register) KnowsOthers() bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return slices.ContainsFunc(slices.Collect(maps.Values(r.records)), func(rec *record) bool { return !rec.own })
 }
 
 // Lost returns the disks that operators have given up with their spans, the oldest first.

@@ -44,7 +44,7 @@ func (v View) owns(id int32, instance string) bool {
 	})
 }
 
-// peers returns the members that must copy the spans of an absent disk. Members of an earlier release are left out,
+// peers returns the members that must copy the spans of an absent disk. Members that publish no disk are left out,
 // because they cannot say what they have copied.
 func (v View) peers(h *ringapi.Holder) (peers []*ring.Instance) {
 	if h.Ring == ringapi.HeldByKafka {
@@ -82,7 +82,7 @@ func (r *Register) look(v View) (away []ringapi.Absence) {
 		a := ringapi.Absence{Holder: rec.Holder, Name: rec.Instance}
 		if entry == nil && members != nil {
 			if same, ok := members.InstanceByID(rec.Instance); ok && ringapi.DiskOf(same) == "" {
-				entry = same // an earlier release runs there, and may well have the disk
+				entry = same // it has published no disk, and may well have this one
 				if same.Drained() && mayHold(&rec.Holder) {
 					r.close(rec.Holder, ringapi.HolderEmpty)
 				}

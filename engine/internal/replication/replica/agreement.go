@@ -44,7 +44,9 @@ func (l *link) canSurvey(now time.Time) bool {
 	return l.canCoordinate() && l.agreement.until.here(0).After(now.Add(-maxReach)) // the clocks are close
 }
 
-func (l *link) canCoordinate() bool { return l.process.surveys && l.process.ahead.Abs() <= maxSkew }
+func (l *link) canCoordinate() bool {
+	return l.process.started != 0 && l.process.ahead.Abs() <= maxSkew
+}
 
 // surveyRequest returns the request for a survey that covers some links, or nil if exchanges are the better way.
 func (c *core) surveyRequest(links []*link, now time.Time) *peerpb.SurveyRequest {

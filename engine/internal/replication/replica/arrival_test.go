@@ -71,7 +71,7 @@ func (p *slowPush) acknowledge() { p.b.received("t", p.now(), p.arrivals, nil) }
 
 func (p *slowPush) push(id trace.ID) {
 	p.t.Helper()
-	p.must(p.b.Push(p.t.Context(), "t", export(id, 1), p.now()))
+	p.must(p.b.Push(p.t.Context(), "t", export(id, 1), p.now(), nil))
 	p.traces = append(p.traces, id)
 }
 

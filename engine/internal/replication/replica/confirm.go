@@ -10,7 +10,6 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/node/peer"
 	"github.com/ringctl/ringctl/engine/internal/query"
-	"github.com/ringctl/ringctl/engine/internal/query/dedup"
 	"github.com/ringctl/ringctl/engine/internal/support/gap"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/support/clock"
@@ -34,8 +33,6 @@ func (r *Reconciler) checkView(q *query.Request) error {
 }
 
 // NoteDisk tells the replica the mark of its disk, see [query.Request]. Call it before the first request.
-//
-// Not for use outside this module.
 func (r *Reconciler) NoteDisk(mark uint64) { r.disk = mark }
 
 // mayHold reports whether replicas of this role may hold recent spans for a request: this one or the querier knows that
@@ -107,14 +104,14 @@ func (r *Reconciler) explainShard(q *query.Request, err error) error {
 
 // Confirm returns nil when this replica has every span of a tenant that was acknowledged before the call, of the traces with
 // these tokens (nil: all). Otherwise the error tells why it may have less.
-func (r *Reconciler) Confirm(ctx context.Context, tenantID string, tokens []dedup.TokenRange) error {
+func (r *Reconciler) Confirm(ctx context.Context, tenantID string, tokens []ring.TokenRange) error {
 	return r.confirmFor(ctx, tenantID, tokens, false)
 }
 
 // declinedError says that this replica would have to copy many spans of some tokens first.
 type declinedError struct {
 	error
-	tokens []dedup.TokenRange
+	tokens []ring.TokenRange
 }
 
 func (e declinedError) Unwrap() error { return e.error }
@@ -123,14 +120,14 @@ func (e declinedError) Unwrap() error { return e.error }
 func decline(why error, tokens []ring.TokenRange) error {
 	e := declinedError{error: why}
 	for _, t := range tokens {
-		e.tokens = append(e.tokens, dedup.TokenRange(t))
+		e.tokens = append(e.tokens, ring.TokenRange(t))
 	}
 	return e
 }
 
 // confirmFor is Confirm. With mayDecline, it returns a [declinedError] instead of waiting for a large copy.
 func (r *Reconciler) confirmFor(
-	ctx context.Context, tenantID string, tokens []dedup.TokenRange, mayDecline bool,
+	ctx context.Context, tenantID string, tokens []ring.TokenRange, mayDecline bool,
 ) error {
 	deadline, wanted := time.Now().Add(confirmTimeout), requested(tokens)
 	for attempt := uint64(1); ; attempt++ {

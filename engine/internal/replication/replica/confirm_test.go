@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/query"
-	"github.com/ringctl/ringctl/engine/internal/query/dedup"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
@@ -28,7 +27,7 @@ func newTripleRing(t *testing.T) *movingRing {
 // wantConfirm asks replica a to confirm the lowest keys.
 func (m *movingRing) wantConfirm(when, want string) {
 	m.t.Helper()
-	err := m.directPeers["a"].Confirm(m.t.Context(), "t", []dedup.TokenRange{{First: 0, Last: 100}})
+	err := m.directPeers["a"].Confirm(m.t.Context(), "t", []ring.TokenRange{{First: 0, Last: 100}})
 	if !strings.Contains(fmt.Sprint(err), want) {
 		m.t.Errorf("%s: got %v, want %s", when, err, want)
 	}

@@ -13,21 +13,12 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
 )
 
-// surveyors is implemented by [Peers] that can take part in surveys. *peer.Client does.
-type surveyors interface {
-	Survey(ctx context.Context, addr string, r *peerpb.SurveyRequest) (*peerpb.SurveyResponse, error)
-	Sums(ctx context.Context, addr string, r *peerpb.SumsRequest) (*peerpb.SumsResponse, error)
-}
-
 // surveyTimeout leaves a coordinator the time to give up on a member in a running survey and in the caller's.
 const surveyTimeout = 2*digestTimeout + 2*period
 
 // consult asks a coordinator for a survey: of one tenant for a query, or of all tenants ("") and at most maxAge old.
 // It returns nil if exchanges are the better way.
 func (r *Reconciler) consult(ctx context.Context, tenantID string, maxAge time.Duration) (*findings, error) {
-	if r.surveyors == nil {
-		return nil, nil
-	}
 	req, known, coordinators := r.planSurvey(tenantID)
 	if req == nil {
 		return nil, nil
@@ -120,7 +111,7 @@ func (r *Reconciler) ask(ctx context.Context, to *conn, req *peerpb.SurveyReques
 		defer watch.Stop()
 	}
 	began := time.Now()
-	response, err := call(ctx, to, surveyTimeout, r.surveyors.Survey, req)
+	response, err := call(ctx, to, surveyTimeout, r.peers.Survey, req)
 	if err == nil {
 		to.noteLatency(time.Since(began) - time.Duration(response.GetTook()))
 	}

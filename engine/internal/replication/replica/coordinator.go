@@ -8,9 +8,6 @@ import (
 	"sync"
 	"time"
 
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
-
 	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
 )
 
@@ -40,9 +37,6 @@ const maxTickets = 1024
 
 // Survey tells another replica which replicas it must compare itself with.
 func (r *Reconciler) Survey(ctx context.Context, req *peerpb.SurveyRequest) (*peerpb.SurveyResponse, error) {
-	if r.surveyors == nil {
-		return nil, status.Error(codes.Unimplemented, "this replica cannot run surveys")
-	}
 	arrived := time.Now()
 	s, began, err := r.coordinator.share(ctx, req, func(since int64) *survey {
 		return r.runSurvey(context.WithoutCancel(ctx), req.GetTenant(), since) // other callers wait for it too
@@ -149,10 +143,7 @@ func (r *Reconciler) runSurvey(ctx context.Context, tenantID string, since int64
 		leftOut = 0
 	}
 	now := r.lock()
-	// A replica of an earlier release is neither a member nor silent, so the others compare themselves with it.
-	conns := slices.DeleteFunc(r.connect(now), func(to *conn) bool {
-		return to.link.cursor != 0 && !to.link.process.surveys
-	})
+	conns := r.connect(now)
 	r.mu.Unlock()
 	limit := slowLimit(conns)
 	asked := slices.DeleteFunc(slices.Clone(conns), func(to *conn) bool {
@@ -204,7 +195,7 @@ func (r *Reconciler) collect(
 		go func() {
 			ctx, cancel := r.detach(ctx, 2*digestTimeout) // the call tells whether a member that was left out has failed
 			defer cancel()
-			sums, _ := timedCall(ctx, to, r.surveyors.Sums, req)
+			sums, _ := timedCall(ctx, to, r.peers.Sums, req)
 			results <- result{to, sums}
 		}()
 	}

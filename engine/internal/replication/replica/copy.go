@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
-	"github.com/ringctl/ringctl/engine/internal/storage/recent"
 	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
@@ -27,7 +26,7 @@ type transfer struct {
 	isOutdated func() bool
 
 	keys  *peerpb.KeysRequest
-	times *peerpb.Times // of the listed spans; nil if the peer does not tell
+	times *peerpb.Times // of the listed spans
 	ahead time.Duration // the peer's clock of this replica's
 }
 
@@ -39,9 +38,7 @@ func (r *Reconciler) copy(ctx context.Context, t *transfer) error {
 	t.ahead = decide(r, func(*core, time.Time) time.Duration { return t.from.link.process.ahead })
 	defer t.task.many.Store(false)
 	defer r.repairs.end(t)
-	req := &peerpb.KeysRequest{
-		Role: r.cfg.Role, Tenant: t.tenant, Since: int64(t.since), Parts: 1, ByContent: r.hasContentKeys(),
-	}
+	req := &peerpb.KeysRequest{Role: r.cfg.Role, Tenant: t.tenant, Since: int64(t.since), Parts: 1}
 	for _, tokens := range t.tokens {
 		req.Tokens = append(req.Tokens, tokens.First, tokens.Last)
 	}
@@ -61,8 +58,7 @@ func (r *Reconciler) copy(ctx context.Context, t *transfer) error {
 			t.task.many.Store(true)
 			continue
 		}
-		req.ByContent, t.times = reply.GetByContent(), reply.GetTimes()
-		r.noteWaited(t.tenant, peerTime(reply.GetWaited()), t.ahead)
+		t.times = reply.GetTimes()
 		copied, err := r.copyAbsent(ctx, t, reply.GetKeys())
 		if copied > 0 {
 			r.log.InfoContext(ctx, "copied spans that were missing here", "from", t.from.link.id, "tenant", t.tenant,
@@ -97,7 +93,7 @@ func (r *Reconciler) copyAbsent(ctx context.Context, t *transfer, keys []uint64)
 			return 0, errCopying
 		}
 		// The copy that had the turn may have brought the same spans.
-		err := r.keyed(t.keys.GetByContent()).RemoveHeld(ctx, t.tenant, began.Add(-flightTime), missing)
+		err := r.store.RemoveHeld(ctx, t.tenant, began.Add(-flightTime), missing)
 		if err != nil {
 			return 0, err
 		}
@@ -142,21 +138,16 @@ func takeFrom(set map[uint64]struct{}, keys []uint64) []uint64 {
 	return out
 }
 
-// scansPerCopy is about the number of held spans whose keys can be read in the time that copying one span takes.
-const scansPerCopy = 256
-
 // removeHeld removes the keys of the spans that this replica holds, of those that a transfer has listed. Spans that are
 // on their way here arrive within arrivalWait.
 func (r *Reconciler) removeHeld(ctx context.Context, t *transfer, keys map[uint64]struct{}) error {
-	since, held := t.since.here(t.ahead), r.keyed(t.keys.GetByContent())
-	byTime, hasTimes := held.(recent.Keys)
-	hasTimes = hasTimes && t.times != nil
+	since, held := t.since.here(t.ahead), r.store
 	if r.cfg.Now().Sub(since) < 2*flightTime {
-		if hasTimes && t.from.listsOld.Load() { // the wait for old spans would delay every count during the peer's copy
+		if t.from.listsOld.Load() { // the wait for old spans would delay every count during the peer's copy
 			if err := held.RemoveHeld(ctx, t.tenant, since.Add(-flightTime), keys); err != nil {
 				return err
 			}
-			if err := t.removeOld(ctx, byTime, keys); err != nil {
+			if err := t.removeOld(ctx, held, keys); err != nil {
 				return err
 			}
 		}
@@ -164,25 +155,13 @@ func (r *Reconciler) removeHeld(ctx context.Context, t *transfer, keys map[uint6
 			return err
 		}
 	}
-	if hasTimes {
-		return t.removeOld(ctx, byTime, keys)
-	}
-	since = since.Add(-time.Minute)
-	if err := held.RemoveHeld(ctx, t.tenant, since, keys); err != nil || since.Unix() <= 0 {
-		return err
-	}
-	// An earlier release does not send the timestamps. A few old spans are then copied again, because that is cheaper
-	// than looking for them, and they still count once.
-	if always := time.Unix(0, 0); r.store.SpansSince(t.tenant, always) < scansPerCopy*len(keys) {
-		return held.RemoveHeld(ctx, t.tenant, always, keys)
-	}
-	return nil
+	return t.removeOld(ctx, held, keys)
 }
 
 // awaitArrivals removes the keys of the spans that have arrived since a time, until none is left or arrivalWait
 // is over.
 func (t *transfer) awaitArrivals(
-	ctx context.Context, held keyedSpans, since time.Time, keys map[uint64]struct{},
+	ctx context.Context, held Store, since time.Time, keys map[uint64]struct{},
 ) error {
 	for wait := time.Millisecond; wait < arrivalWait; wait *= 2 {
 		if err := held.RemoveHeld(ctx, t.tenant, since, keys); err != nil || len(keys) == 0 {
@@ -202,7 +181,7 @@ func (t *transfer) awaitArrivals(
 //
 // Old spans are new to a replica that has just copied them, perhaps from here. Copying them back would make them new
 // here too, and so on. So their timestamps tell where to look, and not their arrival.
-func (t *transfer) removeOld(ctx context.Context, held recent.Keys, keys map[uint64]struct{}) error {
+func (t *transfer) removeOld(ctx context.Context, held Store, keys map[uint64]struct{}) error {
 	before := len(keys)
 	if before == 0 {
 		return nil
@@ -245,7 +224,7 @@ func (r *Reconciler) fetch(ctx context.Context, t *transfer, keys []uint64) (cop
 // fetchBatch copies some spans with one call. It returns the keys for which the response had no room.
 func (r *Reconciler) fetchBatch(ctx context.Context, t *transfer, batch []uint64) (left []uint64, stored int, _ error) {
 	reply, err := call(ctx, t.from, copyTimeout, r.peers.Spans, &peerpb.SpansRequest{
-		Role: r.cfg.Role, Tenant: t.tenant, Since: int64(t.since), Keys: batch, ByContent: t.keys.GetByContent(),
+		Role: r.cfg.Role, Tenant: t.tenant, Since: int64(t.since), Keys: batch,
 	})
 	if err != nil || len(reply.GetOtlp()) == 0 { // without spans, they are in blocks of the bucket now
 		return nil, 0, err
@@ -260,7 +239,7 @@ func (r *Reconciler) fetchBatch(ctx context.Context, t *transfer, batch []uint64
 	}
 	r.received(t.tenant, r.cfg.Now(), arrivals, nil)
 	absent := setOf(batch)
-	if err := r.keyed(t.keys.GetByContent()).RemoveHeld(ctx, t.tenant, began, absent); err != nil {
+	if err := r.store.RemoveHeld(ctx, t.tenant, began, absent); err != nil {
 		return nil, 0, err
 	}
 	if len(absent) == len(batch) {

@@ -82,7 +82,7 @@ func testSpansAreCopiedOnce(t *testing.T, spans int) {
 	for n := range traces {
 		otlp, at := export(trace.ID{1, byte(n)}, spans), g.now()
 		for _, r := range g.directPeers {
-			if err := r.Push(t.Context(), "t", otlp, at); err != nil {
+			if err := r.Push(t.Context(), "t", otlp, at, nil); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -108,7 +108,7 @@ func TestAReplicaWaitsOnlyOnceForTheOldSpansOfANewOne(t *testing.T) {
 		g.join("a")
 		tenants := []string{"t1", "t2", "t3", "t4", "t5"}
 		for _, id := range tenants {
-			if err := g.directPeers["a"].Push(t.Context(), id, export(trace.ID{1}, 3), g.now()); err != nil {
+			if err := g.directPeers["a"].Push(t.Context(), id, export(trace.ID{1}, 3), g.now(), nil); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -136,7 +136,7 @@ func TestAReplicaWaitsOnlyOnceForTheOldSpansOfANewOne(t *testing.T) {
 func TestAQueryDoesNotWaitForALongCopy(t *testing.T) {
 	g := &growingRing{directPeers: directPeers{}, t: t, desc: ring.NewDesc()}
 	g.join("a")
-	if err := g.directPeers["a"].Push(t.Context(), "t", export(trace.ID{1}, 1), g.now()); err != nil {
+	if err := g.directPeers["a"].Push(t.Context(), "t", export(trace.ID{1}, 1), g.now(), nil); err != nil {
 		t.Fatal(err)
 	}
 	g.join("b")
@@ -162,7 +162,7 @@ func TestAnExchangeOfManyTenantsGivesWayToAQuery(t *testing.T) {
 	g.exchange("b")
 	b, tenants := g.directPeers["b"], []string{"t1", "t2", "t3"}
 	for _, id := range tenants {
-		if err := g.directPeers["a"].Push(t.Context(), id, export(trace.ID{1}, 1), g.now()); err != nil {
+		if err := g.directPeers["a"].Push(t.Context(), id, export(trace.ID{1}, 1), g.now(), nil); err != nil {
 			t.Fatal(err)
 		}
 	}

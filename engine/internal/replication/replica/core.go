@@ -21,8 +21,6 @@ import (
 type core struct {
 	id          string
 	blocksAfter time.Duration
-	// departedFor is how long the spans of an instance that has left are missing, if no other replica has them.
-	departedFor time.Duration
 
 	placed snapshot
 	share  *share // of this replica under placed
@@ -42,8 +40,7 @@ type core struct {
 	// any process to have used other shard sizes; it is never before misplaced.
 	misplaced, disputed time.Time
 
-	// hadPeers says that the last process ended among other replicas, and metPeers that this one has seen any.
-	hadPeers, metPeers bool
+	metPeers bool // this process has seen another replica
 
 	spread     spread // the last one that was known, also before the start
 	thin       thinSpans
@@ -59,13 +56,10 @@ type core struct {
 // newCore returns the core of a replica whose disk is complete since a time, and has a note of the last process.
 func newCore(cfg *Config, completeSince time.Time, note recent.Placement) *core {
 	c := &core{
-		id: cfg.ID, blocksAfter: cfg.BlocksAfter, departedFor: cfg.BlocksAfter, left: completeSince,
+		id: cfg.ID, blocksAfter: cfg.BlocksAfter, left: completeSince,
 		links: map[string]*link{}, covered: map[blockKey]coverage{}, share: &share{}, uploads: uploads{},
 		absent: map[string]absence{}, gone: map[string]leaving{}, restored: map[string]*checkpoint{},
-		spread: spread{note.Factor, note.ZoneAware}, thin: thinSpans{copies: note.FewestCopies}, hadPeers: note.HadPeers,
-	}
-	if cfg.FlushOnShutdown && cfg.ListedAfter > 0 {
-		c.departedFor = cfg.ListedAfter
+		spread: spread{note.Factor, note.ZoneAware}, thin: thinSpans{copies: note.FewestCopies},
 	}
 	return c
 }

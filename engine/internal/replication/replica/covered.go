@@ -18,11 +18,6 @@ import (
 // That is either on its disk and read in place of what it was merged into, or it is not, and then nothing that it was
 // merged into is left out. uploads.go handles the case that the bucket has lost the replica's block.
 
-// blockStore is a [Store] that can name its blocks.
-type blockStore interface {
-	ComparedBlocks(tenantID string, before, until time.Time) []block.ID
-}
-
 type blockKey struct {
 	tenant string
 	id     block.ID

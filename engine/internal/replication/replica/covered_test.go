@@ -16,7 +16,6 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/bucket/local"
 	"github.com/ringctl/ringctl/engine/internal/columnar"
 	"github.com/ringctl/ringctl/engine/internal/query"
-	"github.com/ringctl/ringctl/engine/internal/query/dedup"
 	"github.com/ringctl/ringctl/engine/internal/query/metrics"
 	"github.com/ringctl/ringctl/engine/internal/query/querytest"
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
@@ -60,7 +59,7 @@ func newUploading(t *testing.T, rng *rand.Rand, ids ...string) *uploading {
 			t.Fatal(err)
 		}
 		cfg := Config{ID: id, Placement: NewPlacement(c.current, nil), BlocksAfter: time.Minute, Threads: 1, Now: time.Now}
-		c.peers[id] = New(cfg, store, ownFirst{c, id}, c.peers, slog.New(slog.DiscardHandler), nil)
+		c.peers[id] = New(cfg, store, querytest.Blocks(ownFirst{c, id}.Open), c.peers, slog.New(slog.DiscardHandler), nil)
 	}
 	c.peers.run(t)
 	return c
@@ -121,7 +120,7 @@ func (c *uploading) push(id trace.ID, otlp []byte, except int) {
 	for keys, owners := range c.current().Ranges(ring.Write) {
 		for n, to := range owners {
 			if n != except && keys.First <= token && token <= keys.Last {
-				if err := c.peers[to.ID].Push(c.t.Context(), "t", otlp, time.Now()); err != nil {
+				if err := c.peers[to.ID].Push(c.t.Context(), "t", otlp, time.Now(), nil); err != nil {
 					c.t.Fatal(err)
 				}
 			}
@@ -149,9 +148,9 @@ func (c *uploading) merge(on *Replica, inputs []*block.Meta) {
 func (c *uploading) count(r *Replica, text string) (int, bool) {
 	now := time.Now().UnixNano()
 	req := metrics.Request{Query: text, Start: now - int64(time.Hour), End: now + int64(time.Hour), Instant: true}
-	req.Tenant, req.Tokens = "t", []dedup.TokenRange{}
+	req.Tenant, req.Tokens = "t", []ring.TokenRange{}
 	for _, keys := range ownedBy(r.cfg.ID, c.current()) {
-		req.Tokens = append(req.Tokens, dedup.TokenRange(keys))
+		req.Tokens = append(req.Tokens, ring.TokenRange(keys))
 	}
 	q := &query.Request{Tenant: "t", Metrics: &req, Confirm: true, Inputs: map[string][]string{}}
 	for _, m := range c.visible() {
@@ -165,7 +164,7 @@ func (c *uploading) count(r *Replica, text string) (int, bool) {
 	if err != nil || len(response.Missing) > 0 {
 		c.t.Fatalf("%s: got %+v and the error %v, want a result", r.cfg.ID, response, err)
 	}
-	if response.Incomplete != "" {
+	if response.Incomplete.Text != "" {
 		return 0, false
 	}
 	plan, err := metrics.Prepare(req)
@@ -345,8 +344,9 @@ func TestOwnBlocksShowNoDeletedTrace(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, id := newUploading(t, rand.New(rand.NewPCG(1, 1)), "a"), trace.ID{1}
 		r := c.peers["a"]
-		r.blocks = cleaned{ownFirst{c, "a"}, id}
-		if err := r.Push(t.Context(), "t", export(id, 1), time.Now()); err != nil {
+		blocks := cleaned{ownFirst{c, "a"}, id}
+		r.blocks = querytest.DeletingBlocks{Blocks: blocks.Open, List: blocks.Deleted}
+		if err := r.Push(t.Context(), "t", export(id, 1), time.Now(), nil); err != nil {
 			t.Fatal(err)
 		}
 		if err := r.store.Flush(t.Context()); err != nil {

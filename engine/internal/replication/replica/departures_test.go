@@ -1,7 +1,6 @@
 package replica
 
 import (
-	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -9,7 +8,6 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
-	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // In each case, a is asked for a search after c has left the ring.
@@ -59,54 +57,6 @@ func TestSearchAfterAnInstanceHasLeft(t *testing.T) {
 		}
 		if err := a.check(t.Context(), &query.Request{Tenant: "t"}); !strings.Contains(fmt.Sprint(err), c.want) {
 			t.Errorf("%s: got %v, want %s", name, err, c.want)
-		}
-	}
-}
-
-// Each step is a letter for an instance that leaves or returns, "=" for exchanges, or "!" for a copy from c that fails.
-func TestSeveralInstancesLeaveWithoutADrain(t *testing.T) {
-	const exact = "<nil>"
-	for steps, want := range map[string]string{
-		"bc":    exact,
-		"bcd":   "b, c and d have left without a drain",
-		"b=c=d": exact,
-		"bcdb":  exact,
-		"!bc":   "b and c have left without a drain",
-		"!b=c":  exact,
-	} {
-		m := newTripleRing(t)
-		m.join("d", 1, 0)
-		m.cfg.FollowsFactor, m.cfg.HeartbeatTimeout = true, time.Hour
-		for id := range m.directPeers {
-			m.edit(id, func(i *ring.Instance) {
-				i.Timestamp, i.Versions = time.Now().Unix(), map[uint64]uint64{ring.MarkFactor: 3}
-			})
-		}
-		m.exchange()
-		a, all := m.directPeers["a"], m.desc.Clone()
-		for step := range strings.SplitSeq(steps, "") {
-			switch _, present := m.desc.Instances[step]; {
-			case step == "=":
-				m.exchange()
-			case step == "!":
-				for n := range byte(20) {
-					if err := m.directPeers["c"].Push(t.Context(), "t", export(trace.ID{n, 1}, 1), time.Now()); err != nil {
-						t.Fatal(err)
-					}
-				}
-				m.refuseKeys = errors.New("broken")
-				_ = a.refresh(t.Context(), a.conns["c"], time.Now(), 0, "")
-				m.refuseKeys = nil
-			case present:
-				delete(m.desc.Instances, step)
-			default:
-				m.desc.Instances[step] = all.Instances[step]
-			}
-			m.edit("a", func(*ring.Instance) {})
-			a.reachable() // notices the change
-		}
-		if err := decide(a.Reconciler, (*core).checkSoleCopies); !strings.Contains(fmt.Sprint(err), want) {
-			t.Errorf("%s: got %v, want %s", steps, err, want)
 		}
 	}
 }

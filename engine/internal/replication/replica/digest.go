@@ -68,7 +68,7 @@ type cell struct {
 
 type replicaSum struct {
 	replica int32
-	keySums
+	sum     uint64 // of the keys
 }
 
 func newDigests(self string, now func() time.Time) *digests {
@@ -99,30 +99,29 @@ func (d *digests) add(placed *snapshot, tenantID string, received time.Time, arr
 		c.lag = max(c.lag, now-a.At)
 		for _, o := range r.OwnerIndexes(trace.Token(tenantID, a.Trace), ring.Write, room[:]) {
 			if id := instances[o].ID; id != d.self {
-				c.add(d.number(id), keySums{a.Keys, a.ContentKeys})
+				c.add(d.number(id), a.Keys)
 			}
 		}
 	}
 }
 
-func (c *cell) add(replica int32, keys keySums) {
+func (c *cell) add(replica int32, keys uint64) {
 	at, found := c.find(replica)
 	if !found {
 		c.sums = slices.Insert(c.sums, at, replicaSum{replica: replica})
 	}
-	c.sums[at].ids += keys.ids
-	c.sums[at].contents += keys.contents
+	c.sums[at].sum += keys
 }
 
 func (c *cell) find(replica int32) (at int, found bool) {
 	return slices.BinarySearchFunc(c.sums, replica, func(s replicaSum, n int32) int { return int(s.replica - n) })
 }
 
-func (c *cell) sum(replica int32) keySums {
+func (c *cell) sum(replica int32) uint64 {
 	if at, found := c.find(replica); found {
-		return c.sums[at].keySums
+		return c.sums[at].sum
 	}
-	return keySums{}
+	return 0
 }
 
 // changedWithin reports whether a span has arrived lately.
@@ -204,7 +203,7 @@ func (t *tenantDigest) cell(number, now int64) *cell {
 	return c
 }
 
-// reply sums up for another replica what changed since a time, by the kind of keys that out names.
+// reply sums up for another replica what changed since a time.
 func (d *digests) reply(
 	placed *snapshot, replica string, since int64, out *peerpb.DigestResponse, recentTenants func() []string,
 ) {
@@ -212,7 +211,6 @@ func (d *digests) reply(
 	defer d.mu.Unlock()
 	now := d.clock.now()
 	d.follow(placed, now)
-	byContent := out.GetByContent()
 	out.Now, out.From, out.Started = now, max(d.from, now-int64(retention)), d.started
 	if since > now { // an earlier process gave it, which a caller that ignores Started cannot tell
 		out.From = since + 1
@@ -230,9 +228,9 @@ func (d *digests) reply(
 	for id, t := range d.tenants {
 		reply := &peerpb.TenantDigest{Tenant: id}
 		for _, c := range t.cells {
-			if c.changed >= since && c.sum(n) != (keySums{}) {
+			if c.changed >= since && c.sum(n) != 0 {
 				reply.Period, reply.First = append(reply.Period, c.period), append(reply.First, c.first)
-				reply.Sum = append(reply.Sum, c.sum(n).of(byContent))
+				reply.Sum = append(reply.Sum, c.sum(n))
 			}
 		}
 		if len(reply.Period) > 0 {
@@ -247,14 +245,14 @@ func (d *digests) differences(
 ) map[string]peerTime {
 	out := make(map[string]peerTime, len(theirs.GetTenants()))
 	for _, t := range theirs.GetTenants() {
-		out[t.GetTenant()] = peerTime(d.compare(replica, t, theirs.GetByContent(), theirs.GetNow()-int64(flightTime)))
+		out[t.GetTenant()] = peerTime(d.compare(replica, t, theirs.GetNow()-int64(flightTime)))
 	}
 	return out
 }
 
 // compare finds the cells in which another replica has other spans than this one. It leaves out those that the other one
 // began after landed. lacks is the earliest time from which spans may be missing here, 0 for none.
-func (d *digests) compare(replica string, theirs *peerpb.TenantDigest, byContent bool, landed int64) (lacks int64) {
+func (d *digests) compare(replica string, theirs *peerpb.TenantDigest, landed int64) (lacks int64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	n, t := d.number(replica), d.tenants[theirs.GetTenant()]
@@ -262,17 +260,17 @@ func (d *digests) compare(replica string, theirs *peerpb.TenantDigest, byContent
 		if i >= len(theirs.GetPeriod()) || i >= len(theirs.GetSum()) || first > landed || lacks != 0 && lacks <= first {
 			continue
 		}
-		if t == nil || t.sum(theirs.GetPeriod()[i], n).of(byContent) != theirs.GetSum()[i] {
+		if t == nil || t.sum(theirs.GetPeriod()[i], n) != theirs.GetSum()[i] {
 			lacks = first
 		}
 	}
 	return lacks
 }
 
-func (t *tenantDigest) sum(number int64, replica int32) keySums {
+func (t *tenantDigest) sum(number int64, replica int32) uint64 {
 	at, found := slices.BinarySearchFunc(t.cells, number, func(c *cell, n int64) int { return int(c.period - n) })
 	if !found {
-		return keySums{}
+		return 0
 	}
 	return t.cells[at].sum(replica)
 }

@@ -271,7 +271,7 @@ func (c *core) describe(req *peerpb.DigestRequest, d *peerpb.DigestResponse, now
 // noteProcess notes what a response says about the peer's process and disk.
 func (c *core) noteProcess(x *exchange, d *peerpb.DigestResponse, now time.Time) {
 	l, before := x.link, x.link.process
-	p := peerProcess{started: peerTime(d.GetStarted()), diskSince: peerTime(d.GetComplete()), surveys: d.GetSurveys()}
+	p := peerProcess{started: peerTime(d.GetStarted()), diskSince: peerTime(d.GetComplete())}
 	p.ahead = time.Duration(d.GetNow() - now.UnixNano())
 	p.keptSince = p.diskSince.here(p.ahead)
 	l.process = p

@@ -18,7 +18,6 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/node/peer"
 	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
-	"github.com/ringctl/ringctl/engine/internal/query/dedup"
 	"github.com/ringctl/ringctl/engine/internal/replication/replica"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/spans/trace"
@@ -62,7 +61,6 @@ type fleetMember struct {
 	process     atomic.Pointer[replica.Reconciler]
 	store       *simStore
 	stop        context.CancelFunc
-	released    bool // its next process is an earlier release, which knows no surveys
 	dead        atomic.Bool
 	delay, skew atomic.Int64 // of its responses, and of its clock
 	consulted   atomic.Bool  // for the survey of a query
@@ -102,14 +100,10 @@ func (f *fleet) publish() {
 
 func (f *fleet) start(id string) {
 	m := f.members[id]
-	var peers replica.Peers = f
-	if m.released {
-		peers = struct{ replica.Peers }{f}
-	}
 	r := replica.NewReconciler(replica.Config{
 		ID: id, BlocksAfter: time.Hour, Placement: replica.NewPlacement(f.ring.Load, nil),
 		Now: func() time.Time { return time.Now().Add(time.Duration(m.skew.Load())) },
-	}, m.store, peers)
+	}, m.store, f)
 	ctx, stop := context.WithCancel(f.t.Context())
 	m.stop = stop
 	m.process.Store(r)
@@ -214,11 +208,11 @@ func (f *fleet) count() time.Duration {
 }
 
 func (f *fleet) confirm(zone string) error {
-	shares := map[string][]dedup.TokenRange{}
+	shares := map[string][]ring.TokenRange{}
 	for keys, owners := range f.ring.Load().Ranges(ring.Write) {
 		for _, i := range owners {
 			if i.Zone == zone {
-				shares[i.ID] = append(shares[i.ID], dedup.TokenRange(keys))
+				shares[i.ID] = append(shares[i.ID], ring.TokenRange(keys))
 			}
 		}
 	}

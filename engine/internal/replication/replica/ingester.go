@@ -7,6 +7,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
@@ -27,12 +28,14 @@ type Ingester struct {
 func NewIngester(r *Replica, instance IngesterEntry) *Ingester { return &Ingester{r, instance} }
 
 // Push stores spans, see [Replica.Push].
-func (i *Ingester) Push(ctx context.Context, tenantID string, otlp []byte, received time.Time) error {
+func (i *Ingester) Push(
+	ctx context.Context, tenantID string, otlp []byte, received time.Time, by *query.Placement,
+) error {
 	if i.instance.State() == ring.Left {
 		return status.Error(codes.Unavailable, "this ingester has left the ring")
 	}
 	if i.instance.Drained() {
 		return status.Error(codes.Unavailable, "this ingester is drained") // no query would read the spans
 	}
-	return i.Replica.Push(ctx, tenantID, otlp, received)
+	return i.Replica.Push(ctx, tenantID, otlp, received, by)
 }

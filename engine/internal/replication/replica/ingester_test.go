@@ -47,7 +47,7 @@ func TestOnlyLeftIngestersRefuseSpans(t *testing.T) {
 		if s == ring.Left {
 			want = codes.Unavailable
 		}
-		if err := i.Push(t.Context(), "x", exportOf(id), time.Now()); status.Code(err) != want {
+		if err := i.Push(t.Context(), "x", exportOf(id), time.Now(), nil); status.Code(err) != want {
 			t.Errorf("%s: %v", s, err)
 		}
 		response, err := i.Query(t.Context(), &query.Request{Tenant: "x", TraceID: &id})

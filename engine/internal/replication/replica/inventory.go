@@ -17,7 +17,7 @@ type holder interface {
 	Holds(ctx context.Context, tenantID string, ids []trace.ID) ([]trace.ID, error)
 }
 
-// Inspect implements peer.Inspector.
+// Inspect implements peer.Replica.
 func (r *Replica) Inspect(ctx context.Context, req *peerpb.InspectRequest) (*peerpb.InspectResponse, error) {
 	const idSize = len(trace.ID{})
 	if len(req.GetTraceIds())%idSize != 0 {
@@ -28,8 +28,8 @@ func (r *Replica) Inspect(ctx context.Context, req *peerpb.InspectRequest) (*pee
 		ids = append(ids, trace.ID(id))
 	}
 	holders := []holder{r.store}
-	if follower, ok := r.cfg.Follower.(holder); ok {
-		holders = append(holders, follower)
+	if r.cfg.Follower != nil {
+		holders = append(holders, r.cfg.Follower)
 	}
 	response := new(peerpb.InspectResponse)
 	for _, h := range holders {
@@ -42,7 +42,6 @@ func (r *Replica) Inspect(ctx context.Context, req *peerpb.InspectRequest) (*pee
 		}
 	}
 	if req.GetListTimes() {
-		response.TimesListed = true
 		for _, source := range r.Sources(&query.Request{Tenant: req.GetTenant()}) {
 			for _, segment := range source.Segments() {
 				if info := segment.Info(); info.Rows > 0 {

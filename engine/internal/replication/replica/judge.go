@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/internal/query/dedup"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
@@ -26,9 +25,9 @@ var (
 // confirmation is one attempt to show that this replica has all acknowledged spans of some tokens.
 type confirmation struct {
 	tenant string
-	tokens []dedup.TokenRange // nil for all
-	wanted []ring.TokenRange  // the same as a set
-	epoch  int64              // before the first exchange began
+	tokens []ring.TokenRange // nil for all
+	wanted []ring.TokenRange // the same as a set
+	epoch  int64             // before the first exchange began
 	// mayDecline says that the querier can ask other owners, so that this replica need not copy many spans.
 	mayDecline bool
 	// results has an entry for each healthy replica. It is nil if this one has all spans of the tenant that the
@@ -74,10 +73,7 @@ func (c *core) judge(f *confirmation, now time.Time) error {
 	if err := c.checkPartnersOfLeavers(equal, now); err != nil {
 		return err
 	}
-	if err := c.checkThinSpans(equal); err != nil {
-		return err
-	}
-	return c.checkSoleCopies(now)
+	return c.checkThinSpans(equal)
 }
 
 // checkQuorums checks that no span can be on other replicas only: of every quorum that may have acknowledged a span,

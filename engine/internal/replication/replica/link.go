@@ -55,7 +55,6 @@ type peerProcess struct {
 	diskSince peerTime      // its Store.CompleteSince
 	keptSince time.Time     // the same by the clock of this replica
 	ahead     time.Duration // its clock of this replica's
-	surveys   bool          // it takes part in surveys
 }
 
 // mark is the time at which a comparison began, and the epoch of the core at that time.

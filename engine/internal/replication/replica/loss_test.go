@@ -46,7 +46,7 @@ func waitUntil(t *testing.T, what string, done func() bool) {
 func TestLostSpansAreCopiedAndTheMarkGoes(t *testing.T) {
 	t.Parallel()
 	peers, otlp := open(t, 3, "a", "b", "c"), export(trace.ID{1}, 4)
-	if err := peers["b"].Push(t.Context(), "t", otlp, time.Now()); err != nil {
+	if err := peers["b"].Push(t.Context(), "t", otlp, time.Now(), nil); err != nil {
 		t.Fatal(err)
 	}
 	a := damage(t, peers, "a", otlp, time.Now().Add(time.Hour)) // far from the creation of the others

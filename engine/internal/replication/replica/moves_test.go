@@ -98,7 +98,7 @@ func (m *movingRing) owner(id trace.ID) *Replica {
 func TestShardsFollowMovedTokens(t *testing.T) {
 	m, rng, id := newMovingRing(t, 1), rand.New(rand.NewPCG(1, 1)), trace.ID{1}
 	for step := range 30 {
-		if err := m.owner(id).Push(t.Context(), "t", export(trace.ID{2, byte(step)}, 1), time.Now()); err != nil {
+		if err := m.owner(id).Push(t.Context(), "t", export(trace.ID{2, byte(step)}, 1), time.Now(), nil); err != nil {
 			t.Fatal(err)
 		}
 		m.exchange()

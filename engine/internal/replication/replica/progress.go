@@ -15,12 +15,6 @@ import (
 // more time than it has missed.
 const progressPeriod = 10 * time.Second
 
-// progressStore is a [Store] that keeps the progress for the next process, as long as it keeps its spans.
-type progressStore interface {
-	LoadProgress() json.RawMessage
-	SaveProgress(json.RawMessage) error
-}
-
 // progress holds the facts that stay true after a restart: the checkpoints (invariant 9) and the covered blocks
 // (invariant 7). docs/formats/wal.md describes the file.
 type progress struct {
@@ -138,7 +132,7 @@ func rangesOf(pairs [][2]uint32) []ring.TokenRange {
 // loadProgress gives the core the note of the last process, if there is one.
 func (r *Reconciler) loadProgress() {
 	var p progress
-	if s, ok := r.store.(progressStore); ok && json.Unmarshal(s.LoadProgress(), &p) == nil {
+	if json.Unmarshal(r.store.LoadProgress(), &p) == nil {
 		r.core.restore(&p, r.cfg.Now())
 	}
 }
@@ -146,17 +140,13 @@ func (r *Reconciler) loadProgress() {
 // saveProgress writes the note for the next process. Before this process has met a peer, the last note is the better
 // one.
 func (r *Reconciler) saveProgress() {
-	s, ok := r.store.(progressStore)
-	if !ok {
-		return
-	}
 	p := decide(r, func(c *core, _ time.Time) progress { return c.progress() })
 	if len(p.Shares) == 0 {
 		return
 	}
 	note, err := json.Marshal(p)
 	if err == nil {
-		err = s.SaveProgress(note)
+		err = r.store.SaveProgress(note)
 	}
 	if err != nil { // a full disk is reported by the store
 		r.log.Debug("progress not saved", "err", err)

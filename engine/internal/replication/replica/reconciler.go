@@ -3,6 +3,7 @@ package replica
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"log/slog"
 	"maps"
@@ -15,6 +16,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/node/peer"
 	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
 	"github.com/ringctl/ringctl/engine/internal/query"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
 	"github.com/ringctl/ringctl/engine/internal/storage/recent"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 )
@@ -28,6 +30,16 @@ type Store interface {
 	SpanKeys(ctx context.Context, tenantID string, since time.Time, wanted func(trace.ID) bool, part, parts uint64) ([]uint64, error)
 	RemoveHeld(ctx context.Context, tenantID string, since time.Time, keys map[uint64]struct{}) error
 	SpansWithKeys(ctx context.Context, tenantID string, since time.Time, keys map[uint64]struct{}, limit int) ([]byte, error)
+	RemoveHeldWithin(ctx context.Context, tenantID string, first, last int64, keys map[uint64]struct{}) error
+	StartTimes(tenantID string, since time.Time) (first, last int64)
+	ComparedBlocks(tenantID string, before, until time.Time) []block.ID
+	UploadedBlocks() []*block.Meta
+
+	// These keep notes for the next process.
+	LoadPlacement() recent.Placement
+	SavePlacement(recent.Placement) error
+	LoadProgress() json.RawMessage
+	SaveProgress(json.RawMessage) error
 }
 
 // Peers calls other replicas. *peer.Client is one.
@@ -35,6 +47,8 @@ type Peers interface {
 	Digest(ctx context.Context, addr string, r *peerpb.DigestRequest) (*peerpb.DigestResponse, error)
 	Keys(ctx context.Context, addr string, r *peerpb.KeysRequest) (*peerpb.KeysResponse, error)
 	Spans(ctx context.Context, addr string, r *peerpb.SpansRequest) (*peerpb.SpansResponse, error)
+	Survey(ctx context.Context, addr string, r *peerpb.SurveyRequest) (*peerpb.SurveyResponse, error)
+	Sums(ctx context.Context, addr string, r *peerpb.SumsRequest) (*peerpb.SumsResponse, error)
 }
 
 // Config describes a replica.
@@ -44,9 +58,7 @@ type Config struct {
 	Placement *Placement
 	// BlocksAfter bounds the time after which a span is in a block that every querier
 	// reads.
-	BlocksAfter time.Duration
-	// ListedAfter bounds the time in which every querier finds an uploaded block; 0 means BlocksAfter.
-	ListedAfter     time.Duration
+	BlocksAfter     time.Duration
 	FlushOnShutdown bool // upload all spans before Run returns
 	Threads         int  // goroutines that evaluate a request
 	Now             func() time.Time
@@ -58,10 +70,6 @@ type Config struct {
 	Overrides func() Overrides
 	// Shards identifies the sizes of all tenants' shards by a number other than 0; nil if they never change.
 	Shards func() uint64
-	// Alone has no effect.
-	//
-	// Deprecated: A replica works the same way inside and outside of a cluster.
-	Alone bool
 	// Receives reports whether distributors send the spans of a tenant to replicas of this role; nil: of every tenant.
 	Receives func(tenantID string) bool
 	// Admit returns the error that refuses all pushes of a tenant, if any. It may be nil.
@@ -110,7 +118,6 @@ type Reconciler struct {
 	// saved is in the store. Only reconcile uses it.
 	saved recent.Placement
 
-	surveyors   surveyors // nil if peers cannot take part in surveys
 	coordinator coordinator
 	calm        atomic.Bool // as the last survey of all tenants has found the ring
 
@@ -120,20 +127,11 @@ type Reconciler struct {
 	start startup
 }
 
-// placementStore is a [Store] that keeps a note for the next process.
-type placementStore interface {
-	LoadPlacement() recent.Placement
-	SavePlacement(recent.Placement) error
-}
-
 func newReconciler(cfg Config, store Store, peers Peers, log *slog.Logger, reg prometheus.Registerer) *Reconciler {
 	r := &Reconciler{cfg: cfg, store: store, peers: peers, log: log, conns: map[string]*conn{}}
-	if s, ok := store.(placementStore); ok {
-		r.saved = s.LoadPlacement()
-	}
+	r.saved = store.LoadPlacement()
 	r.digests, r.core = newDigests(cfg.ID, cfg.Now), newCore(&cfg, store.CompleteSince(), r.saved)
 	r.m, r.bulk = newMetrics(reg, r.peersAhead, r.Recovery), make(chan struct{}, 1)
-	r.surveyors, _ = peers.(surveyors)
 	r.coordinator.lanes = map[string]*lane{}
 	r.life, r.end = context.WithCancel(context.Background())
 	r.loadProgress()
@@ -176,11 +174,10 @@ func (r *Reconciler) tidy() {
 	r.core.expire(now)
 	note, known := r.core.note()
 	r.mu.Unlock()
-	s, ok := r.store.(placementStore)
-	if !ok || !known || note == r.saved {
+	if !known || note == r.saved {
 		return
 	}
-	if err := s.SavePlacement(note); err != nil { // a full disk is reported by the store
+	if err := r.store.SavePlacement(note); err != nil { // a full disk is reported by the store
 		r.log.Debug("placement not saved", "err", err)
 		return
 	}
@@ -250,7 +247,7 @@ func (r *Reconciler) takeStep(ctx context.Context, to *conn, x *exchange) {
 	var o outcome
 	if s := x.step; s.kind == stepCompare {
 		r.m.comparisons.Inc()
-		s.request.Role, s.request.ByContent = r.cfg.Role, r.hasContentKeys()
+		s.request.Role = r.cfg.Role
 		o.digest, o.err = timedCall(ctx, to, r.peers.Digest, s.request)
 		o.differences = r.digests.differences(to.link.id, o.digest, x.flightTime)
 	} else {

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
-	"github.com/ringctl/ringctl/engine/internal/query/dedup"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // A hanging replica may be a member of the survey, its coordinator, or the peer of an exchange.
@@ -33,7 +33,7 @@ func TestTenantsHaveDifferentCoordinators(t *testing.T) {
 	const size = 12
 	withFleet(t, size, func(f *fleet) {
 		for n := range 40 {
-			err := f.members["n0"].process.Load().Confirm(f.t.Context(), fmt.Sprint("t", n), []dedup.TokenRange{})
+			err := f.members["n0"].process.Load().Confirm(f.t.Context(), fmt.Sprint("t", n), []ring.TokenRange{})
 			if err != nil {
 				f.t.Fatal(err)
 			}

@@ -13,8 +13,6 @@ import (
 )
 
 // Redundancy counts the disks that have the spans of a replica. It is zero while the replica is not in its ring.
-//
-// Not for use outside this module.
 type Redundancy struct {
 	// Copies is the lowest number of replicas that have an acknowledged span. Owners is their number once the replicas
 	// have compared their spans.
@@ -28,8 +26,6 @@ type Redundancy struct {
 }
 
 // Redundancy returns the redundancy of this moment.
-//
-// Not for use outside this module.
 func (r *Reconciler) Redundancy() Redundancy { return decide(r, (*core).redundancy) }
 
 func (c *core) redundancy(now time.Time) Redundancy {
@@ -64,8 +60,6 @@ func percentOf(tokens []ring.TokenRange) int {
 const completeWithin = 5 * time.Second
 
 // OthersAreComplete asks all other replicas, and reports whether each has lately had its share of all spans.
-//
-// Not for use outside this module.
 func (r *Reconciler) OthersAreComplete(ctx context.Context) bool {
 	others := decide(r, func(c *core, _ time.Time) int { return len(slices.Collect(c.others)) })
 	var complete atomic.Int64
@@ -85,8 +79,6 @@ func (r *Reconciler) OthersAreComplete(ctx context.Context) bool {
 
 // NoteAbsent tells this replica of an instance that has left with spans, perhaps before this process has started. Its
 // former partners may then have the last copy of a span, so queries need them until this replica has copied from them.
-//
-// Not for use outside this module.
 func (r *Reconciler) NoteAbsent(id, zone string) {
 	now := r.lock()
 	defer r.mu.Unlock()
@@ -98,8 +90,6 @@ func (r *Reconciler) NoteAbsent(id, zone string) {
 }
 
 // CopyAbsentShares ends the wait for the instances that have left, because a new disk has replaced them.
-//
-// Not for use outside this module.
 func (r *Reconciler) CopyAbsentShares() {
 	r.lock()
 	defer r.mu.Unlock()

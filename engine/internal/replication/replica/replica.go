@@ -43,6 +43,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
 	"github.com/ringctl/ringctl/engine/internal/storage/recent"
 	"github.com/ringctl/ringctl/engine/internal/support/gap"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // Follower holds spans that this process reads from the span log.
@@ -50,6 +51,7 @@ type Follower interface {
 	// Confirm returns an error if acknowledged spans of a tenant are missing.
 	Confirm(ctx context.Context, tenantID string) error
 	Sources(tenantID string, excluded func(block.ID) bool) []columnar.Source
+	Holds(ctx context.Context, tenantID string, ids []trace.ID) ([]trace.ID, error)
 }
 
 // Replica stores and queries recent spans. Safe for concurrent use.
@@ -57,20 +59,22 @@ type Replica struct {
 	*Reconciler
 	cfg      Config
 	store    *recent.Store
-	blocks   executor.BlockOpener
+	blocks   executor.Blocks
 	arrivals sync.Pool   // *[]recent.Arrival
 	flush    atomic.Bool // requested for the end of Run
 }
 
 // New creates a replica over a store, which it closes at the end of Run.
-func New(cfg Config, store *recent.Store, blocks executor.BlockOpener, peers Peers, log *slog.Logger, reg prometheus.Registerer) *Replica {
+func New(cfg Config, store *recent.Store, blocks executor.Blocks, peers Peers, log *slog.Logger, reg prometheus.Registerer) *Replica {
 	r := &Replica{cfg: cfg, store: store, blocks: blocks}
 	r.Reconciler = newReconciler(cfg, store, peers, log, reg)
 	return r
 }
 
 // Push stores spans that a distributor received at a time, and returns when they are durable.
-func (r *Replica) Push(ctx context.Context, tenantID string, otlp []byte, received time.Time) error {
+func (r *Replica) Push(
+	ctx context.Context, tenantID string, otlp []byte, received time.Time, by *query.Placement,
+) error {
 	if r.cfg.Admit != nil {
 		if err := r.cfg.Admit(tenantID); err != nil {
 			return peer.PushError(err)
@@ -87,7 +91,7 @@ func (r *Replica) Push(ctx context.Context, tenantID string, otlp []byte, receiv
 	var err error
 	*buf, err = r.store.PushArrivals(ctx, tenantID, otlp, (*buf)[:0])
 	if len(*buf) > 0 {
-		r.received(tenantID, received, *buf, peer.PlacementOf(ctx))
+		r.received(tenantID, received, *buf, by)
 	}
 	return peer.PushError(err)
 }
@@ -119,9 +123,6 @@ func (r *Replica) Query(ctx context.Context, q *query.Request) (*query.Response,
 	}
 	response.Holds, response.OwnBlocks, response.FewestCopies, response.SoleHolders = holds, own, fewest, soleHolders
 	response.Late = executor.LateInRecentData(ctx, q, held)
-	if response.Holds {
-		response.AddGaps(r.WaitGaps(q)...)
-	}
 	if missing != nil {
 		response.SetUnconfirmed(missing)
 	}

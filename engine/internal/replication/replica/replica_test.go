@@ -10,11 +10,11 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
 	"github.com/ringctl/ringctl/engine/internal/query"
-	"github.com/ringctl/ringctl/engine/internal/query/dedup"
 	"github.com/ringctl/ringctl/engine/internal/query/metrics"
 	"github.com/ringctl/ringctl/engine/internal/query/querytest"
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
 	"github.com/ringctl/ringctl/engine/internal/storage/recent"
+	"github.com/ringctl/ringctl/engine/internal/support/gap"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 )
@@ -32,6 +32,14 @@ func (p directPeers) Keys(ctx context.Context, addr string, r *peerpb.KeysReques
 
 func (p directPeers) Spans(ctx context.Context, addr string, r *peerpb.SpansRequest) (*peerpb.SpansResponse, error) {
 	return p[addr].Spans(ctx, r)
+}
+
+func (p directPeers) Survey(ctx context.Context, addr string, r *peerpb.SurveyRequest) (*peerpb.SurveyResponse, error) {
+	return p[addr].Survey(ctx, r)
+}
+
+func (p directPeers) Sums(ctx context.Context, addr string, r *peerpb.SumsRequest) (*peerpb.SumsResponse, error) {
+	return p[addr].Sums(ctx, r)
 }
 
 // export returns the OTLP bytes of a trace with some spans.
@@ -87,14 +95,14 @@ func (p directPeers) run(t *testing.T) {
 // count runs a metrics query for the tokens of the replica until it confirms that it has all their spans.
 func count(t *testing.T, r *Replica) float64 {
 	t.Helper()
-	var tokens []dedup.TokenRange
+	var tokens []ring.TokenRange
 	for _, keys := range ownedBy(r.cfg.ID, r.cfg.Placement.Ring()) {
-		tokens = append(tokens, dedup.TokenRange(keys))
+		tokens = append(tokens, ring.TokenRange(keys))
 	}
 	now := time.Now().UnixNano()
 	req := metrics.Request{Query: "{ } | count_over_time()", Start: now - int64(time.Hour), End: now + int64(time.Hour), Instant: true, Tenant: "t", Tokens: tokens}
-	response := &query.Response{Incomplete: "not asked"}
-	for response.Incomplete != "" { // a busy machine needs more time than a query has
+	response := &query.Response{Incomplete: gap.Gap{Text: "not asked"}}
+	for response.Incomplete.Text != "" { // a busy machine needs more time than a query has
 		var err error
 		if response, err = r.Query(t.Context(), &query.Request{Tenant: "t", Metrics: &req, Confirm: true}); err != nil {
 			t.Fatal(err)
@@ -123,11 +131,11 @@ func TestReplicasCopyWhatTheyMissed(t *testing.T) {
 			if n%3 == i && n%2 == 0 {
 				continue
 			}
-			if err := peers[to].Push(t.Context(), "t", otlp, received); err != nil {
+			if err := peers[to].Push(t.Context(), "t", otlp, received, nil); err != nil {
 				t.Fatal(err)
 			}
 			if n%7 == 0 { // the sender has tried again
-				if err := peers[to].Push(t.Context(), "t", otlp, received.Add(time.Second)); err != nil {
+				if err := peers[to].Push(t.Context(), "t", otlp, received.Add(time.Second), nil); err != nil {
 					t.Fatal(err)
 				}
 			}
@@ -151,7 +159,7 @@ func TestSpansOfStaleSendersReachTheirOwner(t *testing.T) {
 		if !has(ownedBy("a", peers["a"].cfg.Placement.Ring()), trace.Token("t", id)) {
 			owner, other = "b", "a"
 		}
-		if err := peers[other].Push(t.Context(), "t", export(id, 2), time.Now()); err != nil {
+		if err := peers[other].Push(t.Context(), "t", export(id, 2), time.Now(), nil); err != nil {
 			t.Fatal(err)
 		}
 		want[owner] += 2
@@ -213,7 +221,7 @@ func TestLongOutage(t *testing.T) {
 	}
 	restart(0)
 	defer func() { _ = r.store.Close() }()
-	if err := r.Push(t.Context(), "t", export(trace.ID{1}, 3), time.Now()); err != nil {
+	if err := r.Push(t.Context(), "t", export(trace.ID{1}, 3), time.Now(), nil); err != nil {
 		t.Fatal(err)
 	}
 	restart(time.Minute)

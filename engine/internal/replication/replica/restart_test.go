@@ -19,7 +19,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
 	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
-	"github.com/ringctl/ringctl/engine/internal/query/dedup"
 	"github.com/ringctl/ringctl/engine/internal/storage/recent"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/spans/trace"
@@ -166,7 +165,7 @@ func (c *restarting) push(traces int) {
 	}
 	for id, otlp := range parts {
 		if p := c.process(id); p != nil {
-			if err := p.Push(c.t.Context(), "t", otlp, time.Now()); err != nil {
+			if err := p.Push(c.t.Context(), "t", otlp, time.Now(), nil); err != nil {
 				c.t.Fatal(err)
 			}
 		}
@@ -218,9 +217,9 @@ func (c *restarting) allWork() (compared, copied int) {
 	return compared, copied
 }
 
-func (c *restarting) tokensOf(id string) (tokens []dedup.TokenRange) {
+func (c *restarting) tokensOf(id string) (tokens []ring.TokenRange) {
 	for _, t := range ownedBy(id, c.shard()) {
-		tokens = append(tokens, dedup.TokenRange(t))
+		tokens = append(tokens, ring.TokenRange(t))
 	}
 	return tokens
 }
@@ -417,7 +416,7 @@ func TestAReplicaThatIsBackWithItsDiskIsNoLoss(t *testing.T) {
 func TestCoveredBlocksOutlastARestart(t *testing.T) {
 	withRestarting(t, true, 0, func(c *restarting) {
 		c.fill(20)
-		covered := func(id string, tokens []dedup.TokenRange) (n int) {
+		covered := func(id string, tokens []ring.TokenRange) (n int) {
 			wanted := newScopes(requested(tokens))
 			return decide(c.process(id).Reconciler, func(core *core, _ time.Time) int {
 				for _, x := range core.covered {

@@ -12,25 +12,24 @@ import (
 	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
-// Digest implements peer.Reconciler.
+// Digest implements peer.Replica.
 func (r *Reconciler) Digest(_ context.Context, req *peerpb.DigestRequest) (*peerpb.DigestResponse, error) {
 	reply, now := new(peerpb.DigestResponse), r.lock()
 	since, placed := r.core.describe(req, reply, now), r.core.placed
 	r.mu.Unlock()
-	reply.ByContent, reply.Complete = req.GetByContent() && r.hasContentKeys(), r.store.CompleteSince().UnixNano()
-	reply.Surveys = r.surveyors != nil
+	reply.Complete = r.store.CompleteSince().UnixNano()
 	r.digests.reply(&placed, req.GetReplica(), since, reply, r.store.Tenants)
 	if since == 0 {
 		reply.From = reply.GetNow()
 	}
-	if s, ok := r.store.(blockStore); ok && req.GetBlocksOf() != "" && since != 0 && since >= reply.GetFrom() {
+	if req.GetBlocksOf() != "" && since != 0 && since >= reply.GetFrom() {
 		stored := r.digests.storedSince(req.GetBlocksOf(), since)
-		reply.Blocks = s.ComparedBlocks(req.GetBlocksOf(), stored, time.Unix(0, reply.GetNow()))
+		reply.Blocks = r.store.ComparedBlocks(req.GetBlocksOf(), stored, time.Unix(0, reply.GetNow()))
 	}
 	return reply, nil
 }
 
-// Keys implements peer.Reconciler.
+// Keys implements peer.Replica.
 func (r *Reconciler) Keys(ctx context.Context, req *peerpb.KeysRequest) (*peerpb.KeysResponse, error) {
 	since := r.digests.storedSince(req.GetTenant(), req.GetSince())
 	if parts := uint64(r.store.SpansSince(req.GetTenant(), since))/keysPerReply + 1; parts > req.GetParts() {
@@ -44,18 +43,16 @@ func (r *Reconciler) Keys(ctx context.Context, req *peerpb.KeysRequest) (*peerpb
 		tokens[i] = ring.TokenRange{First: req.GetTokens()[2*i], Last: req.GetTokens()[2*i+1]}
 	}
 	wanted := func(id trace.ID) bool { return has(tokens, trace.Token(req.GetTenant(), id)) }
-	keys, err := r.keyed(req.GetByContent()).SpanKeys(ctx, req.GetTenant(), since, wanted, req.GetPart(), req.GetParts())
-	reply := &peerpb.KeysResponse{
-		Keys: keys, ByContent: req.GetByContent() && r.hasContentKeys(), Waited: r.waited(req.GetTenant()),
-	}
-	if s, ok := r.store.(contentStore); ok && len(keys) > 0 {
+	keys, err := r.store.SpanKeys(ctx, req.GetTenant(), since, wanted, req.GetPart(), req.GetParts())
+	reply := &peerpb.KeysResponse{Keys: keys}
+	if len(keys) > 0 {
 		reply.Times = new(peerpb.Times)
-		reply.Times.Start, reply.Times.End = s.StartTimes(req.GetTenant(), since)
+		reply.Times.Start, reply.Times.End = r.store.StartTimes(req.GetTenant(), since)
 	}
 	return reply, err
 }
 
-// Spans implements peer.Reconciler.
+// Spans implements peer.Replica.
 func (r *Reconciler) Spans(ctx context.Context, req *peerpb.SpansRequest) (*peerpb.SpansResponse, error) {
 	if len(req.GetKeys()) > keysPerFetch {
 		return nil, status.Errorf(codes.InvalidArgument, "%d keys in one request; the maximum is %d", len(req.GetKeys()), keysPerFetch)
@@ -65,7 +62,7 @@ func (r *Reconciler) Spans(ctx context.Context, req *peerpb.SpansRequest) (*peer
 		keys[key] = struct{}{}
 	}
 	since := r.digests.storedSince(req.GetTenant(), req.GetSince())
-	otlp, err := r.keyed(req.GetByContent()).SpansWithKeys(ctx, req.GetTenant(), since, keys, bytesPerFetch)
+	otlp, err := r.store.SpansWithKeys(ctx, req.GetTenant(), since, keys, bytesPerFetch)
 	return &peerpb.SpansResponse{Otlp: otlp}, err
 }
 

@@ -27,7 +27,7 @@ func TestNewOwnersOfAShardCountEarlierSpans(t *testing.T) {
 		push := func(round byte) {
 			for i := range byte(100) {
 				id := trace.ID{round, i}
-				if err := former.Push(t.Context(), "t", export(id, 1), time.Now()); err != nil {
+				if err := former.Push(t.Context(), "t", export(id, 1), time.Now(), nil); err != nil {
 					t.Fatal(err)
 				}
 				if has(gained, trace.Token("t", id)) {

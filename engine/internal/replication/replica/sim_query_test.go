@@ -70,7 +70,7 @@ func (s *sim) query(v view, kind int, id trace.ID) {
 	ctx, cancel := context.WithTimeout(s.ctx, simPoll)
 	defer cancel()
 	cfg := querier.Config{Threads: 1, Concurrent: 9, ReplicaTimeout: 5 * time.Second, MaxWait: simPoll / 2}
-	response, err := querier.New(cfg, rings, s.bucket, simReplicas{s}).RunJob(ctx, &job)
+	response, err := querier.New(cfg, rings, querytest.Blocks(s.bucket.Open), simReplicas{s}).RunJob(ctx, &job)
 	s.mu.Lock()
 	if err != nil || len(response.Missing) > 0 {
 		s.partial++
@@ -164,13 +164,6 @@ func total(counts map[trace.ID]int) map[trace.ID]int {
 	return map[trace.ID]int{{}: sum}
 }
 
-// isOldQuerier sometimes makes a request one of an earlier release, which lets no replica decline.
-func (s *sim) isOldQuerier() bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.calls.IntN(20) == 0
-}
-
 // simReplicas queries the nodes of a simulated cluster, as Replica.Query does.
 type simReplicas struct{ s *sim }
 
@@ -179,9 +172,6 @@ func (c simReplicas) Query(ctx context.Context, addr string, _ peer.Role, q *que
 	n, rec, err := c.s.reach(ctx, "querier", addr)
 	if err != nil {
 		return nil, status.Error(codes.Unavailable, err.Error())
-	}
-	if c.s.isOldQuerier() {
-		q.MayDecline = false
 	}
 	fewest, soleHolders, missing := rec.Check(ctx, q)
 	if replica.GivesNoResult(q, missing) {
@@ -199,7 +189,7 @@ func (c simReplicas) Query(ctx context.Context, addr string, _ peer.Role, q *que
 	if _, now, err := c.s.reach(ctx, "querier", addr); err != nil || now != rec { // killed in the meantime
 		return nil, status.Error(codes.Unavailable, "connection lost")
 	}
-	response, err := replica.Evaluate(ctx, q, []columnar.Source{source}, q.RecentBlocks, c.s.bucket, 1)
+	response, err := replica.Evaluate(ctx, q, []columnar.Source{source}, q.RecentBlocks, querytest.Blocks(c.s.bucket.Open), 1)
 	if response != nil {
 		response.Holds, response.FewestCopies, response.SoleHolders = holds, fewest, soleHolders
 	}

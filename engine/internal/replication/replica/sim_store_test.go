@@ -13,6 +13,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/columnar"
 	"github.com/ringctl/ringctl/engine/internal/query/querytest"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
 	"github.com/ringctl/ringctl/engine/internal/storage/recent"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/internal/support/clock"
@@ -63,14 +64,14 @@ func (m *simStore) work(ctx context.Context, scanned, copied int) error {
 	return clock.Sleep(ctx, wait)
 }
 
-// LoadProgress implements the method of recent.Store.
+// LoadProgress implements replica.Store.
 func (m *simStore) LoadProgress() json.RawMessage {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.progress
 }
 
-// SaveProgress implements the method of recent.Store.
+// SaveProgress implements replica.Store.
 func (m *simStore) SaveProgress(note json.RawMessage) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -140,14 +141,14 @@ func (m *simStore) Tenants() []string {
 	return []string{simTenant}
 }
 
-// LoadPlacement implements the method of recent.Store.
+// LoadPlacement implements replica.Store.
 func (m *simStore) LoadPlacement() recent.Placement {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.placement
 }
 
-// SavePlacement implements the method of recent.Store.
+// SavePlacement implements replica.Store.
 func (m *simStore) SavePlacement(p recent.Placement) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -242,6 +243,17 @@ func (m *simStore) RemoveHeld(ctx context.Context, _ string, _ time.Time, keys m
 	}
 	return nil
 }
+
+// RemoveHeldWithin implements replica.Store. Simulated spans have no timestamps.
+func (m *simStore) RemoveHeldWithin(ctx context.Context, tenantID string, _, _ int64, keys map[uint64]struct{}) error {
+	return m.RemoveHeld(ctx, tenantID, time.Time{}, keys)
+}
+
+// StartTimes implements replica.Store.
+func (*simStore) StartTimes(string, time.Time) (first, last int64) { return 0, 0 }
+
+// UploadedBlocks implements replica.Store. Simulated queries name no own blocks.
+func (*simStore) UploadedBlocks() []*block.Meta { return nil }
 
 // SpansWithKeys implements replica.Store.
 func (m *simStore) SpansWithKeys(

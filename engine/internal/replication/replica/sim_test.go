@@ -252,13 +252,9 @@ func (n *node) start() {
 	n.s.setState(n, ring.Active)
 	n.s.publish(n)
 	n.view = n.s.truth(n.cfg)
-	var peers replica.Peers = simPeers{n}
-	if n.s.calls.IntN(12) == 0 { // an earlier release, which knows no surveys
-		peers = struct{ replica.Peers }{peers}
-	}
 	n.s.mu.Unlock()
 	ctx, stop := context.WithCancel(n.s.ctx)
-	rec, stopped := replica.NewReconciler(cfg, openStore{n.store, ctx.Err}, peers), make(chan struct{})
+	rec, stopped := replica.NewReconciler(cfg, openStore{n.store, ctx.Err}, simPeers{n}), make(chan struct{})
 	n.s.mu.Lock()
 	n.up, n.rec, n.stop, n.stopped = true, rec, stop, stopped
 	n.s.mu.Unlock()

@@ -75,8 +75,8 @@ func (s *snapshot) spread() spread {
 	return spread{s.ring.PublishedFactor(), s.ring.Config().ZoneAwareness}
 }
 
-// spread has the settings that decide which replicas may be a quorum. The factor is 0 if the settings are unknown:
-// earlier releases do not name them, and the owners of a partition have none.
+// spread has the settings that decide which replicas may be a quorum. The factor is 0 if the settings are unknown,
+// as for the owners of a partition.
 type spread struct {
 	factor    int
 	zoneAware bool

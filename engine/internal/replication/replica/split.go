@@ -19,7 +19,7 @@ import (
 //
 // own is the result of [Reconciler.ownInstead]. A replica counts the spans of a recent block by their tokens, but those
 // that it holds whatever their tokens, so own replaces the recent blocks only if all held spans have these tokens.
-func evaluate(ctx context.Context, q *query.Request, held []columnar.Source, own []string, blocks executor.BlockOpener,
+func evaluate(ctx context.Context, q *query.Request, held []columnar.Source, own []string, blocks executor.Blocks,
 	threads int) (*query.Response, error) {
 	split, withOwn := q.Split, *q
 	withOwn.RecentBlocks = own
@@ -57,7 +57,7 @@ func evaluate(ctx context.Context, q *query.Request, held []columnar.Source, own
 }
 
 func evaluateHosted(ctx context.Context, q *query.Request, held []columnar.Source, wanted func(trace.ID) bool,
-	blocks executor.BlockOpener, threads int) (*query.Response, error) {
+	blocks executor.Blocks, threads int) (*query.Response, error) {
 	parts, err := recent.NewSource("recent spans of other partitions", q.Split.Parts)
 	if err != nil {
 		return nil, fmt.Errorf("spans of other partitions: %w", err)

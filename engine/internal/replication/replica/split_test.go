@@ -18,6 +18,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/query/search"
 	"github.com/ringctl/ringctl/engine/internal/read/querier"
 	"github.com/ringctl/ringctl/engine/internal/replication/replica"
+	"github.com/ringctl/ringctl/engine/internal/support/gap"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/spans/trace"
@@ -33,7 +34,6 @@ type splitCluster struct {
 	builders [4]querytest.MemoryBuilder
 	ofTrace  []int // the places of the trace that is being scattered
 	sources  map[string]columnar.Source
-	older    string // ignores splits
 	rings    querier.Rings
 }
 
@@ -66,10 +66,7 @@ func (c *splitCluster) Open(_ context.Context, _, id string) (columnar.Source, e
 }
 
 func (c *splitCluster) Query(ctx context.Context, addr string, _ peer.Role, q *query.Request) (*query.Response, error) {
-	if addr == c.older {
-		q.Split = nil
-	}
-	return replica.Evaluate(ctx, q, []columnar.Source{c.sources[addr]}, q.RecentBlocks, c, 1)
+	return replica.Evaluate(ctx, q, []columnar.Source{c.sources[addr]}, q.RecentBlocks, querytest.Blocks(c.Open), 1)
 }
 
 func newSplitCluster(t *testing.T, seed int64) *splitCluster {
@@ -115,12 +112,12 @@ func (c *splitCluster) run(t *testing.T, req query.Request) (got, want *query.Re
 	for _, name := range splitPlaces {
 		all = append(all, c.sources[name])
 	}
-	want, err := executor.Run(t.Context(), &req, all, 1)
+	want, err := executor.NewQuery(&req, nil, all).Run(t.Context(), 1)
 	if err != nil {
 		return nil, nil // not supported
 	}
 	req.RecentBlocks = []string{"block"}
-	q := querier.New(querier.Config{Threads: 1, Concurrent: 1, ReplicaTimeout: time.Minute}, &c.rings, c, c)
+	q := querier.New(querier.Config{Threads: 1, Concurrent: 1, ReplicaTimeout: time.Minute}, &c.rings, querytest.Blocks(c.Open), c)
 	got, err = q.RunJob(t.Context(), &query.Job{Request: req, Recent: true})
 	if err != nil {
 		t.Fatal(err)
@@ -154,9 +151,9 @@ func TestSplitTracesAreEvaluatedWhole(t *testing.T) {
 			if want == nil {
 				continue
 			}
-			if len(got.AllGaps()) > 0 || matches(got.Search) != matches(want.Search) {
+			if len(got.Gaps()) > 0 || matches(got.Search) != matches(want.Search) {
 				t.Fatalf("seed %d: %s: got the gaps %v and\n%s\nwant\n%s",
-					seed, text, got.Gaps(), matches(got.Search), matches(want.Search))
+					seed, text, gap.Texts(got.Gaps()), matches(got.Search), matches(want.Search))
 			}
 			hits += len(want.Search.Traces)
 		}
@@ -179,22 +176,10 @@ func TestSplitTracesCountOnce(t *testing.T) {
 			got, want := c.run(t,
 				query.Request{Tenant: simTenant, Metrics: &m, WholeTraces: query.NeedsWholeTraces(m.Query)})
 			count := func(r *query.Response) float64 { return querytest.Series(t, plan, r.Metrics)[0].Values[0] }
-			if len(got.AllGaps()) > 0 || count(got) != count(want) || count(want) == 0 {
+			if len(got.Gaps()) > 0 || count(got) != count(want) || count(want) == 0 {
 				t.Errorf("seed %d: %s: got %v and the gaps %v, want %v",
-					seed, filter, count(got), got.Gaps(), count(want))
+					seed, filter, count(got), gap.Texts(got.Gaps()), count(want))
 			}
 		}
-	}
-}
-
-func TestSplitTracesOnAnOlderReleaseLeaveAGap(t *testing.T) {
-	c := newSplitCluster(t, 2)
-	c.older = "live-1"
-	got, want := c.run(t, wholeSearch("{} | count() > 0"))
-	if gaps := got.Gaps(); len(gaps) != 1 || !strings.Contains(gaps[0], "live-1 runs an older release") {
-		t.Errorf("got the gaps %q, want one that names live-1", gaps)
-	}
-	if len(got.Search.Traces) != len(want.Search.Traces) {
-		t.Errorf("got %d traces, want %d", len(got.Search.Traces), len(want.Search.Traces))
 	}
 }

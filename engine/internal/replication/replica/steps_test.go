@@ -8,9 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/internal/node/peer"
 	"github.com/ringctl/ringctl/engine/internal/query"
-	"github.com/ringctl/ringctl/engine/internal/query/dedup"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 )
@@ -34,7 +32,7 @@ func (m *movingRing) publish(ids string, factor uint64) {
 func (m *movingRing) pushTraces(n int) {
 	for i := range n {
 		id := trace.ID{1, byte(i)}
-		if err := m.owner(id).Push(m.t.Context(), "t", export(id, 1), time.Now()); err != nil {
+		if err := m.owner(id).Push(m.t.Context(), "t", export(id, 1), time.Now(), nil); err != nil {
 			m.t.Fatal(err)
 		}
 	}
@@ -143,7 +141,7 @@ func TestPushesByAnotherPlacementWeakenTheQuorumsOfAll(t *testing.T) {
 		m.publish("abcde", 3)
 		m.exchange()
 		age(m.directPeers["a"], 2*time.Hour)
-		err := m.directPeers["b"].Push(peer.PlacedBy(t.Context(), &by), "t", export(trace.ID{1}, 1), time.Now())
+		err := m.directPeers["b"].Push(t.Context(), "t", export(trace.ID{1}, 1), time.Now(), &by)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -183,33 +181,10 @@ func TestAnInstanceThatLeavesWithTheOnlyCopiesIsMissed(t *testing.T) {
 		delete(m.desc.Instances, "c")
 		m.edit("a", func(*ring.Instance) {})
 		a := m.directPeers["a"]
-		count := a.Confirm(t.Context(), "t", []dedup.TokenRange{{Last: 100}})
+		count := a.Confirm(t.Context(), "t", []ring.TokenRange{{Last: 100}})
 		search := a.check(t.Context(), &query.Request{Tenant: "t"})
 		if !strings.Contains(fmt.Sprint(count), want) || !strings.Contains(fmt.Sprint(search), want) {
 			t.Errorf("drained %t: got %v for a count and %v for a search, want %s", drained, count, search, want)
-		}
-	}
-}
-
-func TestAReplicaThatRestartsAloneMissesItsPeers(t *testing.T) {
-	for _, sawThemLeave := range []bool{false, true} {
-		m := newMovingRing(t, 0)
-		m.publish("abc", 3)
-		old := m.directPeers["a"]
-		old.tidy()
-		b := m.desc.Instances["b"]
-		delete(m.desc.Instances, "b")
-		delete(m.desc.Instances, "c")
-		m.edit("a", func(*ring.Instance) {})
-		if sawThemLeave {
-			old.tidy()
-		}
-		a := New(old.cfg, old.store, nil, m, slog.New(slog.DiscardHandler), nil)
-		alone := a.MissesPeers()
-		m.edit("b", func(i *ring.Instance) { *i = b })
-		if joined := a.MissesPeers(); alone == sawThemLeave || joined {
-			t.Errorf("saw them leave: %t; got %t alone and %t with a peer, want %t and false", sawThemLeave, alone, joined,
-				!sawThemLeave)
 		}
 	}
 }

@@ -67,9 +67,9 @@ func (r *Reconciler) sums(ctx context.Context, req *peerpb.SumsRequest) (_ *peer
 		return out, scan
 	}
 	r.digests.reportMoves(req.GetSince(), out)
-	if s, ok := r.store.(blockStore); ok && req.GetTenant() != "" && len(req.GetPeriods()) == 0 {
+	if req.GetTenant() != "" && len(req.GetPeriods()) == 0 {
 		stored := r.digests.storedSince(req.GetTenant(), req.GetSince())
-		out.Blocks = s.ComparedBlocks(req.GetTenant(), stored, time.Unix(0, out.GetNow()))
+		out.Blocks = r.store.ComparedBlocks(req.GetTenant(), stored, time.Unix(0, out.GetNow()))
 	}
 	return out, nil
 }
@@ -212,5 +212,5 @@ func (d *digests) pairs(tenants []*tenantDigest, periods []int64) (out []*peerpb
 // fingerprint returns a number that the other replica of a pair computes too, if it has the same spans in this cell.
 // No other pair, tenant or period has the same number, so nothing else can cancel it out.
 func (d *digests) fingerprint(t *tenantDigest, c *cell, s replicaSum) uint64 {
-	return hashOf(d.replicas[s.replica].pairSeed, t.seed, uint64(c.period), s.ids, s.contents)
+	return hashOf(d.replicas[s.replica].pairSeed, t.seed, uint64(c.period), s.sum)
 }

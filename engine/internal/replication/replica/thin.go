@@ -100,7 +100,6 @@ func (c *core) completeUntil(now time.Time) time.Time {
 func (c *core) note() (_ recent.Placement, known bool) {
 	return recent.Placement{
 		Factor: c.spread.factor, ZoneAware: c.spread.zoneAware, FewestCopies: c.thin.copies,
-		HadPeers: len(c.placed.ring.Instances()) > 1,
 	}, c.spread.factor != 0 && c.metPeers
 }
 

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/ringctl/ringctl/engine/internal/query/dedup"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
@@ -75,7 +74,7 @@ func intersect(a, b []ring.TokenRange) []ring.TokenRange { return subtract(a, su
 func includes(a, b []ring.TokenRange) bool { return len(subtract(b, a)) == 0 }
 
 // requested returns the tokens of a request as a set; nil stands for all tokens.
-func requested(tokens []dedup.TokenRange) []ring.TokenRange {
+func requested(tokens []ring.TokenRange) []ring.TokenRange {
 	if tokens == nil {
 		return []ring.TokenRange{{Last: math.MaxUint32}}
 	}
@@ -92,7 +91,7 @@ func has(set []ring.TokenRange, token uint32) bool {
 }
 
 // rangesWith visits the ranges of a ring that have any of the tokens, with their owners; nil is all tokens.
-func rangesWith(r *ring.Ring, tokens []dedup.TokenRange) iter.Seq2[ring.TokenRange, []*ring.Instance] {
+func rangesWith(r *ring.Ring, tokens []ring.TokenRange) iter.Seq2[ring.TokenRange, []*ring.Instance] {
 	if tokens == nil {
 		return r.Ranges(ring.Write)
 	}

@@ -14,11 +14,6 @@ import (
 // dropped an uploaded block, that holds only while the bucket has the block. So a replica remembers its uploads, and
 // leaves out nothing if one of them is gone. The blocks of the other replicas then make up for the lost block.
 
-// uploadStore is a [Store] that can list its uploaded blocks.
-type uploadStore interface {
-	UploadedBlocks() []*block.Meta
-}
-
 // upload is a block that this replica has uploaded. It is a part of the [progress].
 type upload struct {
 	Tenant string   `json:"tenant"`
@@ -91,16 +86,12 @@ func (all uploads) within(q *query.Request) (ids []block.ID) {
 }
 
 // followUploads reports whether the store has uploaded a block since the last call. An upload is remembered until the
-// other replicas' blocks with its spans are no longer recent, also if these blocks were cut later or have waited.
+// other replicas' blocks with its spans are no longer recent, also if these blocks were cut later.
 func (r *Reconciler) followUploads() bool {
-	s, ok := r.store.(uploadStore)
-	if !ok {
-		return false
-	}
-	stored := s.UploadedBlocks()
+	stored := r.store.UploadedBlocks()
 	now := r.lock()
 	defer r.mu.Unlock()
-	return r.core.uploads.follow(stored, now, now.Add(-2*r.core.blocksAfter-query.MaxWait))
+	return r.core.uploads.follow(stored, now, now.Add(-2*r.core.blocksAfter))
 }
 
 // lacksUpload reports whether a request needs an own block that is neither on this disk nor in the querier's list.

@@ -3,6 +3,7 @@ package replica
 import (
 	"context"
 	"errors"
+	"io/fs"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -18,7 +19,6 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/query/querytest"
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
 	"github.com/ringctl/ringctl/engine/internal/storage/recent"
-	"github.com/ringctl/ringctl/engine/internal/support/gap"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
@@ -28,6 +28,8 @@ import (
 // one span at 00:02, two at 00:10 and four at 00:18. None is in a block, and the first three are in the log twice,
 // because that release logged waiting spans again. The replica b starts with an empty disk.
 type upgrade struct {
+	Peers // two replicas need no surveys
+
 	t        *testing.T
 	dir      string
 	replicas sync.Map // *Replica by id
@@ -92,32 +94,30 @@ func (u *upgrade) replica(id string) *Replica {
 	return r
 }
 
-// count returns the spans of "t" on a replica, and whether it marks them with [gap.Waited].
-func (u *upgrade) count(id string, waits query.Waits) (spans int, marked bool) {
+// count returns the spans of "t" on a replica, and whether it reports spans before 00:05 as late ones.
+func (u *upgrade) count(id string) (spans int, late bool) {
 	req := metrics.Request{Query: "{ } | count_over_time()", Start: 1, End: time.Now().UnixNano(), Instant: true}
 	plan, err := metrics.Prepare(req)
 	if err != nil {
 		u.t.Fatal(err)
 	}
-	response, err := u.replica(id).Query(u.t.Context(), &query.Request{Tenant: "t", Metrics: &req, Waits: waits})
+	old := query.Times{Start: 1, End: time.Date(2000, 1, 1, 0, 5, 0, 0, time.UTC).UnixNano()}
+	q := &query.Request{Tenant: "t", Metrics: &req, Late: &query.LateCheck{Held: old}}
+	response, err := u.replica(id).Query(u.t.Context(), q)
 	if err != nil {
 		u.t.Fatal(err)
 	}
 	for _, series := range querytest.Series(u.t, plan, response.Metrics) {
 		spans += int(series.Values[0])
 	}
-	return spans, slices.ContainsFunc(response.Lacks, func(g gap.Gap) bool { return g.Code == gap.Waited })
+	return spans, slices.ContainsFunc(response.Late, old.Overlaps)
 }
 
 func (u *upgrade) Digest(ctx context.Context, id string, r *peerpb.DigestRequest) (*peerpb.DigestResponse, error) {
 	if u.replica(id) == nil {
 		return nil, errors.New("connection refused")
 	}
-	reply, err := u.replica(id).Digest(ctx, r)
-	if reply.GetKnowsWaits() {
-		u.t.Error("got a digest that lets the earlier release go on waiting, want KnowsWaits unset")
-	}
-	return reply, err
+	return u.replica(id).Digest(ctx, r)
 }
 
 func (u *upgrade) Keys(ctx context.Context, id string, r *peerpb.KeysRequest) (*peerpb.KeysResponse, error) {
@@ -128,27 +128,21 @@ func (u *upgrade) Spans(ctx context.Context, id string, r *peerpb.SpansRequest) 
 	return u.replica(id).Spans(ctx, r)
 }
 
-// Spans that have waited are all there after an upgrade, and are marked unless the request covers their age. What the
-// query-frontend makes of the mark is tested there, in TestSpansThatHaveWaitedCountOnce.
+// Spans that have waited are all there after an upgrade. Older blocks than usual may have their copies, so a replica
+// must report them as late spans; the tests of the query-frontend show that such spans count once.
 func TestUpgradeWithSpansThatHaveWaited(t *testing.T) {
 	for name, c := range map[string]struct {
-		id                string
-		damaged, restarts bool
+		id       string
+		restarts bool
 	}{
 		"where they arrived":     {id: "a"},
 		"after another restart":  {id: "a", restarts: true},
-		"with a damaged file":    {id: "a", damaged: true},
 		"as copies":              {id: "b"},
 		"copies after a restart": {id: "b", restarts: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				u := newUpgrade(t)
-				if c.damaged {
-					if err := os.Truncate(filepath.Join(u.dir, "a", "waited"), 9); err != nil {
-						t.Fatal(err)
-					}
-				}
 				u.start("a")
 				u.start("b")
 				pass(time.Minute)
@@ -157,22 +151,15 @@ func TestUpgradeWithSpansThatHaveWaited(t *testing.T) {
 					u.stops["b"]()
 					u.start(c.id)
 				}
-				for _, waits := range []query.Waits{query.WaitsUnknown, query.WaitsUncovered, query.WaitsCovered} {
-					want := waits != query.WaitsCovered
-					if spans, marked := u.count(c.id, waits); spans != waitedSpans || marked != want {
-						t.Errorf("Waits %d: got %d spans, marked: %t; want %d, %t", waits, spans, marked, waitedSpans, want)
-					}
+				if spans, late := u.count(c.id); spans != waitedSpans || !late {
+					t.Errorf("got %d spans, reported as late: %t; want %d, true", spans, late, waitedSpans)
 				}
-				pass(6 * time.Minute)
+				pass(11 * time.Minute)
 				if got, _ := u.uploaded.Load(c.id); got != waitedSpans {
-					t.Errorf("got a block of %v spans after the usual age, want one of %d", got, waitedSpans)
+					t.Errorf("got a block of %v spans, want one of %d", got, waitedSpans)
 				}
-				if _, marked := u.count(c.id, query.WaitsUncovered); !marked {
-					t.Error("got no mark while the replica still has the block, want one")
-				}
-				pass(20 * time.Minute)
-				if at, ok := u.replica(c.id).store.Waited("t"); ok {
-					t.Errorf("got a wait until %v long after the upload, want it forgotten", at)
+				if _, err := os.Stat(filepath.Join(u.dir, "a", "waited")); !errors.Is(err, fs.ErrNotExist) {
+					t.Errorf("got %v for the file waited, want it removed", err)
 				}
 			})
 		})

@@ -20,8 +20,6 @@ type Cache struct {
 func NewCache(limit int64) *Cache { return NewCacheIn(lru.NewPool(limit), limit) }
 
 // NewCacheIn returns a cache that shares a pool, of which it can expect about some bytes.
-//
-// Not for use outside this module.
 func NewCacheIn(pool *lru.Pool, bytes int64) *Cache {
 	return &Cache{
 		limit:   bytes,

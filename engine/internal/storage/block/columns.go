@@ -140,8 +140,6 @@ type Columns struct {
 	// from 0.
 	Resources, Scopes []trace.Group
 	// Tables replaces Resources and Scopes if both are nil. Recent data has them in this form.
-	//
-	// Not for use outside this module.
 	Tables [2]groupset.List
 }
 

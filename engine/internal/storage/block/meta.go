@@ -22,8 +22,7 @@ const (
 	MetaName      = "meta.json"
 )
 
-// Format versions. Version 2 added array columns; blocks without them are still
-// written as version 1. Both are read.
+// Format versions. Version 2 added array columns. Both versions are read.
 const (
 	Version         = 2
 	versionNoArrays = 1

@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	// MaxMeta is the largest meta.json that is written, because earlier releases read no larger one.
+	// MaxMeta is the largest meta.json that is written. Every process parses it to list the block.
 	MaxMeta = 16 << 20
 	// MaxStoredMeta is the largest meta.json that is read. Earlier releases limited the keys to 8 MiB before escaping
 	// them, which takes up to six times the space, and so wrote blocks that they could not open.

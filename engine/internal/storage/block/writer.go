@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/internal/columnar"
 	"github.com/ringctl/ringctl/engine/internal/columnar/parquet"
 	"github.com/ringctl/ringctl/internal/support/durable"
 )
@@ -145,7 +144,7 @@ func (o *output) finish(w *Writer, fields *FieldSet) (*Meta, error) {
 		return nil, fmt.Errorf("write %s: %w", DataName, err)
 	}
 	m := new(o.meta) // a pointer into o would keep its buffers for as long as the block is known
-	m.Version, m.DataBytes, m.DataIndex = o.version(), tail.Size, tail.Index
+	m.Version, m.DataBytes, m.DataIndex = Version, tail.Size, tail.Index
 	m.DataIndexCRC = tail.Checksum
 	for a := range o.attrs {
 		fields.addColumnKey(a)
@@ -165,17 +164,6 @@ func (o *output) finish(w *Writer, fields *FieldSet) (*Meta, error) {
 		return m, nil
 	}
 	return m, durable.SyncDir(o.dir)
-}
-
-// version returns the format version that readers must support. Builds that do not
-// know array columns would omit them from results.
-func (o *output) version() int {
-	for a := range o.attrs {
-		if a.Type&columnar.Array != 0 {
-			return Version
-		}
-	}
-	return versionNoArrays
 }
 
 // sumGroups sets the totals from the row groups.

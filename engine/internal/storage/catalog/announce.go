@@ -102,7 +102,7 @@ func (a *Announcements) Scan(ctx context.Context, now time.Time) (map[string]*Te
 }
 
 // Bypassed reports whether announcements may not cover all new blocks: a writer does not announce
-// them, such as Tempo or an earlier release, or some may have expired since the last Scan.
+// them, such as Tempo, or some may have expired since the last Scan.
 func (a *Announcements) Bypassed(now time.Time) bool {
 	return now.Sub(a.bypassed) < bypassedFor || now.Sub(a.scanned) > announcedFor/2
 }

@@ -39,7 +39,6 @@ type Config struct {
 	// OpenBytes limits the metadata of open blocks. Default half of CacheBytes, at least 128 MiB.
 	OpenBytes int64
 	// Data and Metadata are pools that take the place of CacheBytes and OpenBytes as limits. They may be nil.
-	// Not for use outside this module.
 	Data, Metadata *lru.Pool
 	// Unlisted is for processes that only open blocks by id. The catalog then keeps no list: it checks
 	// once that the bucket responds, and closes blocks that are no longer used.
@@ -48,15 +47,6 @@ type Config struct {
 	FewReads bool
 	// Reads is the bucket through which Open reads blocks. Default the polled bucket.
 	Reads bucket.Bucket
-	// TempoDir is a folder for converted copies of blocks that Tempo wrote, which [Catalog.Open] needs
-	// and [Catalog.OpenSource] does not. Its content is removed at first use.
-	//
-	// Deprecated: use [Catalog.OpenSource], which reads these blocks in place.
-	TempoDir string
-	// TempoBytes limits the size of TempoDir. Default 10 GiB.
-	//
-	// Deprecated: see TempoDir.
-	TempoBytes int64
 	// Announced reports that writers use [Announcing], so that new tenants are found without listing all objects.
 	Announced bool
 	// Now replaces time.Now.
@@ -82,9 +72,6 @@ func (c *Config) setDefaults() {
 	if c.OpenBytes <= 0 {
 		c.OpenBytes = max(128<<20, c.CacheBytes/2)
 	}
-	if c.TempoBytes <= 0 {
-		c.TempoBytes = 10 << 30
-	}
 	if c.Now == nil {
 		c.Now = time.Now
 	}
@@ -99,7 +86,6 @@ type Catalog struct {
 	m     *metrics
 	cache *block.Cache
 	open  *openBlocks
-	tempo *tempoCopies
 
 	parsing *semaphore.Weighted // see parsingBytes
 
@@ -161,7 +147,6 @@ func Open(b bucket.Bucket, cfg Config, log *slog.Logger, reg prometheus.Register
 		tenants: map[string]*tenantState{}, damaged: map[block.ID]bool{}}
 	c.open = newOpenBlocks(cmp.Or(cfg.Metadata, lru.NewPool(cfg.OpenBytes)), c.cache.Forget)
 	c.parsing = semaphore.NewWeighted(cfg.maxParsing())
-	c.tempo = newTempoCopies(b, cfg.TempoDir, cfg.TempoBytes)
 	c.snapshot.Store(&snapshot{})
 	var err error
 	if c.m, err = newMetrics(c, reg); err != nil {
@@ -173,7 +158,6 @@ func Open(b bucket.Bucket, cfg Config, log *slog.Logger, reg prometheus.Register
 // Run polls immediately and then every Config.Poll, with 10% jitter, until ctx
 // ends. Failed polls are logged and counted; the catalog keeps its previous state.
 func (c *Catalog) Run(ctx context.Context) error {
-	defer c.tempo.close()
 	for ctx.Err() == nil {
 		if err := c.Refresh(ctx); err != nil && ctx.Err() == nil {
 			c.log.Warn("cannot list blocks, retrying", "err", err, "retry_in", c.cfg.Poll)
@@ -234,17 +218,4 @@ func (c *Catalog) Overlapping(tenantID string, start, end int64) []*block.Meta {
 		sortNewest(out)
 	}
 	return out
-}
-
-// Open returns an open block, which stays valid as long as the caller needs it.
-// Recently used blocks stay open. A block that no poll has listed yet is opened
-// too. Errors are those of [block.Open].
-func (c *Catalog) Open(ctx context.Context, tenantID string, id block.ID) (*block.Block, error) {
-	return c.open.get(ctx, blockKey{tenantID, id}, func() (*block.Block, error) {
-		b, foreign, err := c.openOwn(ctx, blockKey{tenantID, id})
-		if foreign != nil {
-			return c.tempo.open(ctx, foreign, c.cache)
-		}
-		return b, err
-	})
 }

@@ -146,13 +146,7 @@ func RemoveIndex(ctx context.Context, b bucket.Bucket, tenantID string) error {
 	return nil
 }
 
-// WriteIndex writes the index of a tenant. blocks are the visible blocks at the
-// time built.
-func WriteIndex(ctx context.Context, b bucket.Bucket, tenantID string, built time.Time, blocks []*block.Meta, traces []TraceIndex) error {
-	return PutIndex(ctx, b, Index{Tenant: tenantID, Built: built, Blocks: blocks, Traces: traces})
-}
-
-// PutIndex is [WriteIndex] for all fields of an index. It sets the version.
+// PutIndex writes the index of a tenant, and sets its version. x.Blocks are the visible blocks at the time x.Built.
 func PutIndex(ctx context.Context, b bucket.Bucket, x Index) error {
 	x.Version, x.Built, x.Blocks = IndexVersion, x.Built.UTC(), slices.Clone(x.Blocks)
 	for i, m := range x.Blocks {

@@ -46,7 +46,7 @@ func BenchmarkJobOfManyBlocks(b *testing.B) {
 						}
 						sources[i] = source
 					}
-					if _, err := executor.Run(b.Context(), &req, sources, 1); err != nil {
+					if _, err := executor.NewQuery(&req, nil, sources).Run(b.Context(), 1); err != nil {
 						b.Fatal(err)
 					}
 				}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/bucket"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
 	"github.com/ringctl/ringctl/engine/internal/storage/catalog/catalogtest"
 	"github.com/ringctl/ringctl/engine/internal/support/lru"
@@ -44,11 +45,11 @@ func TestOpenOnce(t *testing.T) {
 		return nil
 	}
 	var wg sync.WaitGroup
-	got := make([]*block.Block, 8)
+	got := make([]columnar.Source, 8)
 	for i := range got {
 		wg.Go(func() {
 			var err error
-			if got[i], err = c.Open(t.Context(), "t", metas[0].ID); err != nil {
+			if got[i], err = c.OpenSource(t.Context(), "t", metas[0].ID); err != nil {
 				t.Error(err)
 			}
 		})
@@ -63,7 +64,7 @@ func TestOpenOnce(t *testing.T) {
 	if gets.Load() != 1 {
 		t.Fatalf("meta.json was read %d times", gets.Load())
 	}
-	if len(got[0].Meta().Groups) == 0 {
+	if len(got[0].(*block.Block).Meta().Groups) == 0 {
 		t.Fatal("an open block has no row groups in its meta")
 	}
 }
@@ -74,19 +75,19 @@ func TestOpenAgainAfterError(t *testing.T) {
 	c, b, metas := openReal(t, Config{}, 1)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, err := c.Open(ctx, "t", metas[0].ID); !errors.Is(err, context.Canceled) {
+	if _, err := c.OpenSource(ctx, "t", metas[0].ID); !errors.Is(err, context.Canceled) {
 		t.Fatal(err)
 	}
 	strike := errors.New("strike")
 	b.Before = func(string, string) error { return strike }
-	if _, err := c.Open(t.Context(), "t", metas[0].ID); !errors.Is(err, strike) {
+	if _, err := c.OpenSource(t.Context(), "t", metas[0].ID); !errors.Is(err, strike) {
 		t.Fatal(err)
 	}
 	b.Before = nil
-	if _, err := c.Open(t.Context(), "t", metas[0].ID); err != nil {
+	if _, err := c.OpenSource(t.Context(), "t", metas[0].ID); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := c.Open(t.Context(), "t", idOf("a")); !errors.Is(err, bucket.ErrNotFound) {
+	if _, err := c.OpenSource(t.Context(), "t", idOf("a")); !errors.Is(err, bucket.ErrNotFound) {
 		t.Fatal(err)
 	}
 }
@@ -95,22 +96,22 @@ func TestOpenAgainAfterError(t *testing.T) {
 // blocks still work, and that deleted blocks are removed.
 func TestOpenIsBounded(t *testing.T) {
 	c, b, metas := openReal(t, Config{OpenBytes: 1}, 3)
-	first, err := c.Open(t.Context(), "t", metas[0].ID)
+	first, err := c.OpenSource(t.Context(), "t", metas[0].ID)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, m := range metas {
-		if _, err := c.Open(t.Context(), "t", m.ID); err != nil {
+		if _, err := c.OpenSource(t.Context(), "t", m.ID); err != nil {
 			t.Fatal(err)
 		}
 	}
 	if n, _ := c.open.stats(); n != 0 {
 		t.Fatalf("%d blocks are open", n)
 	}
-	if otlp, err := first.Find(t.Context(), catalogtest.TraceID(1)); err != nil || len(otlp) == 0 {
+	if otlp, err := first.(*block.Block).Find(t.Context(), catalogtest.TraceID(1)); err != nil || len(otlp) == 0 {
 		t.Fatal("an evicted block does not work", err)
 	}
-	if again, err := c.Open(t.Context(), "t", metas[0].ID); again != first {
+	if again, err := c.OpenSource(t.Context(), "t", metas[0].ID); again != first {
 		t.Fatalf("got %p, %v, want the evicted block that is still in use, %p", again, err, first)
 	}
 	for _, m := range metas {
@@ -133,11 +134,11 @@ func TestRepairedBlockIsReadAgain(t *testing.T) {
 	c, b, metas := openReal(t, Config{}, 1)
 	name := block.Path("t", metas[0].ID) + block.DataName
 	read := func() error {
-		o, err := c.Open(t.Context(), "t", metas[0].ID)
+		o, err := c.OpenSource(t.Context(), "t", metas[0].ID)
 		if err != nil {
 			return err
 		}
-		_, err = o.Find(t.Context(), catalogtest.TraceID(1))
+		_, err = o.(*block.Block).Find(t.Context(), catalogtest.TraceID(1))
 		return err
 	}
 	var original []byte
@@ -146,7 +147,7 @@ func TestRepairedBlockIsReadAgain(t *testing.T) {
 		clear(data[4:metas[0].DataIndex])
 		return data
 	}
-	if _, err := c.Open(t.Context(), "t", metas[0].ID); err != nil {
+	if _, err := c.OpenSource(t.Context(), "t", metas[0].ID); err != nil {
 		t.Fatal(err)
 	}
 	if err := b.Damage(name, damage); err != nil {
@@ -168,7 +169,7 @@ func TestUnlisted(t *testing.T) {
 	c, _, metas := openReal(t, Config{Unlisted: true}, 2)
 	for i := range 1 + maxMissedPolls {
 		m := metas[min(i, 1)]
-		_, err := c.Open(t.Context(), m.Tenant, m.ID)
+		_, err := c.OpenSource(t.Context(), m.Tenant, m.ID)
 		if err = errors.Join(err, c.Refresh(t.Context()), c.Ready()); err != nil {
 			t.Fatal(err)
 		}

@@ -67,7 +67,7 @@ func TestFewLongValuesAreReadFromTheirPages(t *testing.T) {
 		run := func(what string, req query.Request, most int64) *query.Response {
 			req.Tenant = "t"
 			b.bytes.Store(0)
-			q := executor.NewQuery(&req, oneBlock{open}, nil)
+			q := executor.NewQuery(&req, querytest.Blocks(oneBlock{open}.Open), nil)
 			q.Open(t.Context(), []string{m.ID}, dedup.UseAll)
 			response, err := q.Run(t.Context(), 1)
 			if got := b.bytes.Load(); err != nil || got > most {

@@ -60,7 +60,7 @@ func spanCounter(t *testing.T, b bucket.Bucket, m *block.Meta) func(filter strin
 		t.Fatal(err)
 	}
 	return func(filter string) (spans float64, partial bool) {
-		q := executor.NewQuery(countOf(filter), oneBlock{open}, nil)
+		q := executor.NewQuery(countOf(filter), querytest.Blocks(oneBlock{open}.Open), nil)
 		q.Open(t.Context(), []string{m.ID}, dedup.UseAll)
 		response, err := q.Run(t.Context(), 1)
 		if err != nil {

@@ -26,6 +26,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
 	"github.com/ringctl/ringctl/engine/internal/storage/catalog"
 	"github.com/ringctl/ringctl/engine/internal/storage/catalog/catalogtest"
+	"github.com/ringctl/ringctl/engine/internal/support/gap"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
@@ -93,7 +94,7 @@ func firstRun(t *testing.T, b *catalogtest.Bucket, req *query.Request, ranges *r
 		}
 		req := *req
 		req.Tenant = "t"
-		began, q := time.Now(), executor.NewQuery(&req, sourceOpener{c}, nil)
+		began, q := time.Now(), executor.NewQuery(&req, querytest.Blocks(sourceOpener{c}.Open), nil)
 		q.Open(t.Context(), ids, dedup.UseAll)
 		r, err := q.Run(t.Context(), 1)
 		result, roundTrips = fmt.Sprint(err), int(time.Since(began)/roundTrip)
@@ -105,7 +106,7 @@ func firstRun(t *testing.T, b *catalogtest.Bucket, req *query.Request, ranges *r
 }
 
 func responseText(r *query.Response) string {
-	text := fmt.Sprint(r.Gaps(), r.Trace)
+	text := fmt.Sprint(gap.Texts(r.Gaps()), r.Trace)
 	switch {
 	case r.Search != nil:
 		return text + fmt.Sprint(r.Search.Traces)

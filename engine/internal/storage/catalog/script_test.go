@@ -187,7 +187,7 @@ func (e *environment) index(t *testing.T, tenantID string, ago []string) error {
 		}
 		built = built.Add(-d)
 	}
-	return WriteIndex(t.Context(), e.b, tenantID, built, held[tenantID].Visible(), nil)
+	return PutIndex(t.Context(), e.b, Index{Tenant: tenantID, Built: built, Blocks: held[tenantID].Visible()})
 }
 
 // poll returns the operations of a poll and its log.

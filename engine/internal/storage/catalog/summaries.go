@@ -30,8 +30,6 @@ func (c *Catalog) Summaries(tenantID string) []string { return c.snapshot.Load()
 const summaryHeaders columnar.ResultKind[*summary.Summary] = "summary"
 
 // OpenSummary returns a summary, also one that no poll has listed yet.
-//
-// Not for use outside this module.
 func (c *Catalog) OpenSummary(ctx context.Context, tenantID string, name summary.Name) (*summary.Summary, error) {
 	o := summaryObject{c, tenantID + "/" + name.String()}
 	slot := summaryHeaders.In(o)
@@ -46,8 +44,6 @@ func (c *Catalog) OpenSummary(ctx context.Context, tenantID string, name summary
 }
 
 // SummaryFailed counts a summary that a query could not read, and drops its bytes from the caches if they are damaged.
-//
-// Not for use outside this module.
 func (c *Catalog) SummaryFailed(tenantID string, name summary.Name, err error) {
 	if errors.Is(err, bucket.ErrNotFound) { // it was replaced after the last poll
 		return
@@ -61,8 +57,6 @@ func (c *Catalog) SummaryFailed(tenantID string, name summary.Name, err error) {
 }
 
 // CountSpans counts the spans of a metrics query, by what has answered for them.
-//
-// Not for use outside this module.
 func (c *Catalog) CountSpans(summarized, scanned int64) {
 	c.m.spans.WithLabelValues("summary").Add(float64(summarized))
 	c.m.spans.WithLabelValues("scan").Add(float64(scanned))

@@ -91,12 +91,12 @@ func TestSameAnswers(t *testing.T) {
 		rng := rand.New(rand.NewSource(seed))
 		for range 40 {
 			req := search.Request{Query: querytest.RandomQuery(rng), Limit: 1000}
-			want, err := search.Run(t.Context(), at["memory"], req)
+			want, err := querytest.RunSearch(t.Context(), at["memory"], req)
 			if err != nil {
 				continue
 			}
 			for _, place := range append(slices.Collect(maps.Keys(at)), "block", "block", "several") {
-				got, err := search.Run(t.Context(), at[place], req)
+				got, err := querytest.RunSearch(t.Context(), at[place], req)
 				if err != nil || len(got.Partial) > 0 {
 					t.Fatalf("seed %d, %s in %s: %v %v", seed, req.Query, place, err, got)
 				}
@@ -170,7 +170,7 @@ func TestSameSeries(t *testing.T) {
 				continue
 			}
 			series := func(place string) []metrics.Series {
-				r, err := metrics.Run(t.Context(), at[place], req)
+				r, err := querytest.RunMetrics(t.Context(), at[place], req)
 				if err != nil || len(r.Partial) > 0 {
 					t.Fatalf("seed %d, %s in %s: %v %v", seed, req.Query, place, err, r)
 				}

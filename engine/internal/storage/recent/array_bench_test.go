@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/engine/internal/query/querytest"
 	"github.com/ringctl/ringctl/engine/internal/query/search"
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
 	"github.com/ringctl/ringctl/internal/spans/trace"
@@ -51,7 +52,7 @@ func BenchmarkArrays(b *testing.B) {
 			b.Run(place+"/"+as, func(b *testing.B) {
 				began := cpu()
 				for b.Loop() {
-					r, err := search.Run(b.Context(), []columnar.Source{src}, search.Request{Query: `{ span.tag = "tag-7" }`, Limit: 1 << 17})
+					r, err := querytest.RunSearch(b.Context(), []columnar.Source{src}, search.Request{Query: `{ span.tag = "tag-7" }`, Limit: 1 << 17})
 					if err != nil || len(r.Traces) == 0 {
 						b.Fatalf("%+v, %v", r, err)
 					}

@@ -261,7 +261,7 @@ func (w *arrays) search(q string) string {
 	cols := w.all.snapshot()
 	answer := ""
 	for i, sources := range [][]columnar.Source{{one{newSegment(cols, 1, w.all.summarize(cols))}}, blocks, blocks} { // the second time from the cache
-		res, err := search.Run(w.t.Context(), sources, search.Request{Query: q, Limit: 100})
+		res, err := querytest.RunSearch(w.t.Context(), sources, search.Request{Query: q, Limit: 100})
 		if err != nil || len(res.Partial) > 0 {
 			w.t.Fatal(q, err, res)
 		}
@@ -308,13 +308,13 @@ func TestSameArrays(t *testing.T) {
 			}
 			scope := []string{"span.", "."}[rng.IntN(2)]
 			req := search.Request{Query: fmt.Sprintf("{ %skey.%d %s %s }", scope, rng.IntN(12), ops[rng.IntN(len(ops))], value), Limit: 1000}
-			want, err := search.Run(t.Context(), at["memory"], req)
+			want, err := querytest.RunSearch(t.Context(), at["memory"], req)
 			if err != nil {
 				t.Fatal(req.Query, err)
 			}
 			found += len(want.Traces)
 			for place, sources := range at {
-				got, err := search.Run(t.Context(), sources, req)
+				got, err := querytest.RunSearch(t.Context(), sources, req)
 				if err != nil || len(got.Partial) > 0 {
 					t.Fatalf("seed %d, %s in %s: %v %v", seed, req.Query, place, err, got)
 				}

@@ -99,7 +99,7 @@ func TestQueriesOnRootsFetchNoPromptOfAChild(t *testing.T) {
 			ranges := rangecache.New(rangecache.StoreOf(store), rangecache.Config{MemoryBytes: 64 << 20, AheadBytes: 64 << 20})
 			open, err := block.Open(t.Context(), ranges, "t", m.ID, block.OpenOptions{Meta: m})
 			if err == nil {
-				_, err = executor.Run(t.Context(), &request, []columnar.Source{open}, 1)
+				_, err = executor.NewQuery(&request, nil, []columnar.Source{open}).Run(t.Context(), 1)
 			}
 			if got, most := int(store.bytes()), traces*promptBytes/5; got > most || err != nil {
 				t.Errorf("%s, level %d: got %d bytes and the error %v, want at most %d", name, m.Level, got, err, most)

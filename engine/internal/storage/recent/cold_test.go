@@ -21,6 +21,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/columnar"
 	"github.com/ringctl/ringctl/engine/internal/columnar/parquet"
 	"github.com/ringctl/ringctl/engine/internal/query/metrics"
+	"github.com/ringctl/ringctl/engine/internal/query/querytest"
 	"github.com/ringctl/ringctl/engine/internal/query/search"
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
 	"github.com/ringctl/ringctl/internal/spans/trace"
@@ -208,7 +209,7 @@ func TestColdSearch(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			res, err := search.Run(t.Context(), []columnar.Source{open}, search.Request{Query: q, Limit: 100_000})
+			res, err := querytest.RunSearch(t.Context(), []columnar.Source{open}, search.Request{Query: q, Limit: 100_000})
 			if err != nil || len(res.Partial) > 0 {
 				t.Fatal(q, err, res)
 			}
@@ -357,7 +358,7 @@ func TestColdSmallBlock(t *testing.T) {
 	for _, spans := range []string{"{ }", "{ status = error }", "{ duration > 1ms && name != \"\" }"} {
 		req := metrics.Request{Query: spans + " | count_over_time()", Instant: true}
 		req.Start, req.End = m.Start.UnixNano()-1, m.End.UnixNano()
-		r, err := metrics.Run(t.Context(), []columnar.Source{b}, req)
+		r, err := querytest.RunMetrics(t.Context(), []columnar.Source{b}, req)
 		if err != nil || len(r.Functions[0].Series) != 1 || len(c.reads) != 1 {
 			t.Fatalf("%s: got %v, %v and the reads %v, want a series and one read in all", spans, r, err, c.reads)
 		}

@@ -14,40 +14,13 @@ import (
 
 // Replicas of the same spans compare what they hold by the keys of spans.
 
-// SpanKey returns a number for the IDs and the kind of a span, the same on every replica. Different spans may share
-// it; see [Store.Keys].
-func SpanKey(id trace.ID, span, kind int64) uint64 { return spanKey(traceKey(id), span, kind) }
-
+// spanKey returns a number for the IDs and the kind of a span. Different spans may share it.
 func spanKey(ofTrace uint64, span, kind int64) uint64 {
 	return mix(ofTrace ^ mix(uint64(span)+uint64(kind)*0x9E3779B97F4A7C15))
 }
 
-// contentKey returns a number that identifies a span, from its [SpanKey].
+// contentKey returns a number that identifies a span, from its spanKey. It is the same on every replica.
 func contentKey(key uint64, c trace.Content) uint64 { return mix(key + uint64(c)) }
-
-// Keys lists and finds the spans of a store by one kind of key.
-type Keys struct {
-	store     *Store
-	byContent bool
-}
-
-// Keys returns the spans by keys that cover their content, or by [SpanKey] for replicas that know no others.
-func (s *Store) Keys(byContent bool) Keys { return Keys{s, byContent} }
-
-// SpanKeys is [Keys.SpanKeys] by [SpanKey].
-func (s *Store) SpanKeys(ctx context.Context, tenantID string, since time.Time, wanted func(trace.ID) bool, part, parts uint64) ([]uint64, error) {
-	return s.Keys(false).SpanKeys(ctx, tenantID, since, wanted, part, parts)
-}
-
-// RemoveHeld is [Keys.RemoveHeld] by [SpanKey].
-func (s *Store) RemoveHeld(ctx context.Context, tenantID string, since time.Time, keys map[uint64]struct{}) error {
-	return s.Keys(false).RemoveHeld(ctx, tenantID, since, keys)
-}
-
-// SpansWithKeys is [Keys.SpansWithKeys] by [SpanKey].
-func (s *Store) SpansWithKeys(ctx context.Context, tenantID string, since time.Time, keys map[uint64]struct{}, limit int) ([]byte, error) {
-	return s.Keys(false).SpansWithKeys(ctx, tenantID, since, keys, limit)
-}
 
 func traceKey(id trace.ID) uint64 {
 	var high, low uint64
@@ -66,10 +39,9 @@ func mix(h uint64) uint64 {
 
 // Arrival sums up the spans of one trace that a push stored.
 type Arrival struct {
-	Trace       trace.ID
-	Keys        uint64 // the sum of the spans' keys
-	ContentKeys uint64 // the sum of the keys that cover their content
-	At          int64  // when the store got them, in Unix ns; [Keys.SpanKeys] selects by this time
+	Trace trace.ID
+	Keys  uint64 // the sum of the spans' keys
+	At    int64  // when the store got them, in Unix ns; [Store.SpanKeys] selects by this time
 }
 
 // appendArrivals appends the arrivals of the last push, whose rows begin at first.
@@ -81,8 +53,7 @@ func (h *head) appendArrivals(dst []Arrival, first int) []Arrival {
 			dst = append(dst, Arrival{Trace: h.ids[no], At: h.newest})
 		}
 		a, span := &dst[len(dst)-1], spanKey(key, h.span[row], int64(h.kind[row]))
-		a.Keys += span
-		a.ContentKeys += contentKey(span, h.content[row])
+		a.Keys += contentKey(span, h.content[row])
 	}
 	return dst
 }
@@ -159,7 +130,7 @@ func (s *Store) isCompared(b *localBlock, now time.Time) bool {
 	return b.uploaded.IsZero() || !b.uploaded.Before(now.Add(-min(visibleAfter, s.cfg.KeepLocal)))
 }
 
-// ComparedBlocks lists the blocks whose spans all arrived before a time, and which [Keys.SpanKeys] has covered until
+// ComparedBlocks lists the blocks whose spans all arrived before a time, and which [Store.SpanKeys] has covered until
 // another.
 func (s *Store) ComparedBlocks(tenantID string, before, until time.Time) (ids []block.ID) {
 	s.eachBlock(tenantID, func(b *localBlock) {
@@ -172,13 +143,13 @@ func (s *Store) ComparedBlocks(tenantID string, before, until time.Time) (ids []
 
 // SpanKeys returns the keys of the spans that arrived since a time, and perhaps of some before, of the traces that wanted
 // accepts. Spans that every querier reads from the bucket are left out. Of several parts it returns one, numbered from 0.
-func (k Keys) SpanKeys(ctx context.Context, tenantID string, since time.Time, wanted func(trace.ID) bool, part, parts uint64) ([]uint64, error) {
+func (s *Store) SpanKeys(ctx context.Context, tenantID string, since time.Time, wanted func(trace.ID) bool, part, parts uint64) ([]uint64, error) {
 	var out []uint64
-	for _, seg := range k.store.segmentsSince(tenantID, since) {
+	for _, seg := range s.segmentsSince(tenantID, since) {
 		if seg.outdated && seg.first == 0 {
 			return nil, ErrOutdated
 		}
-		err := k.each(ctx, seg, wanted, func(_ uint32, key uint64) bool {
+		err := s.eachKey(ctx, seg, wanted, func(_ uint32, key uint64) bool {
 			if key%parts == part {
 				out = append(out, key)
 			}
@@ -201,24 +172,24 @@ func (s *Store) SpansSince(tenantID string, since time.Time) int {
 }
 
 // RemoveHeld removes the keys of the spans that the store holds, of those that arrived since a time.
-func (k Keys) RemoveHeld(ctx context.Context, tenantID string, since time.Time, keys map[uint64]struct{}) error {
-	return k.removeHeld(ctx, k.store.segmentsSince(tenantID, since), keys)
+func (s *Store) RemoveHeld(ctx context.Context, tenantID string, since time.Time, keys map[uint64]struct{}) error {
+	return s.removeHeld(ctx, s.segmentsSince(tenantID, since), keys)
 }
 
-func (k Keys) removeHeld(ctx context.Context, segments []arrived, keys map[uint64]struct{}) error {
+func (s *Store) removeHeld(ctx context.Context, segments []arrived, keys map[uint64]struct{}) error {
 	filter := newKeyFilter(keys)
 	for _, seg := range segments {
 		if len(keys) == 0 {
 			return nil
 		}
-		if err := k.take(ctx, seg, keys, filter, func(uint32) bool { return true }); err != nil {
+		if err := s.takeKeys(ctx, seg, keys, filter, func(uint32) bool { return true }); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// StartTimes returns a range with the starts of the spans that [Keys.SpanKeys] lists for a time, in Unix ns. The range
+// StartTimes returns a range with the starts of the spans that [Store.SpanKeys] lists for a time, in Unix ns. The range
 // is reversed if there are none.
 func (s *Store) StartTimes(tenantID string, since time.Time) (first, last int64) {
 	first, last = math.MaxInt64, math.MinInt64
@@ -237,12 +208,12 @@ func (s *Store) StartTimes(tenantID string, since time.Time) (first, last int64)
 
 // RemoveHeldWithin removes the keys of the spans that the store holds, whenever they arrived, if these spans start
 // between two times in Unix ns. A copy has the timestamps of its original, so the other blocks need not be read.
-func (k Keys) RemoveHeldWithin(
+func (s *Store) RemoveHeldWithin(
 	ctx context.Context, tenantID string, first, last int64, keys map[uint64]struct{},
 ) error {
 	overlaps := func(start, end int64) bool { return start <= last && first <= end }
 	var segments []arrived
-	for _, a := range k.store.arrivedSince(tenantID, time.Unix(0, 0)) {
+	for _, a := range s.arrivedSince(tenantID, time.Unix(0, 0)) {
 		if head, ok := a.Segment.(*segment); ok {
 			// The wanted spans are usually among the last rows, and a comparison is far cheaper than a key.
 			a.first = slices.IndexFunc(head.cols.Start, func(start int64) bool { return overlaps(start, start) })
@@ -252,27 +223,27 @@ func (k Keys) RemoveHeldWithin(
 		}
 	}
 	var blocks []*localBlock // listed after the heads, so that a cut that becomes a block meanwhile is not missed
-	k.store.eachBlock(tenantID, func(b *localBlock) {
+	s.eachBlock(tenantID, func(b *localBlock) {
 		if b.hidden.IsZero() && overlaps(b.meta.Start.UnixNano(), b.meta.End.UnixNano()) {
 			blocks = append(blocks, b)
 		}
 	})
 	for _, b := range slices.Backward(blocks) {
-		for _, seg := range k.store.openBlock(b).Segments() {
+		for _, seg := range s.openBlock(b).Segments() {
 			segments = append(segments, arrived{Segment: seg})
 		}
 	}
-	return k.removeHeld(ctx, segments, keys)
+	return s.removeHeld(ctx, segments, keys)
 }
 
 // SpansWithKeys returns the spans with these keys that arrived since a time, as OTLP bytes. It stops after about limit bytes.
-func (k Keys) SpansWithKeys(ctx context.Context, tenantID string, since time.Time, keys map[uint64]struct{}, limit int) ([]byte, error) {
+func (s *Store) SpansWithKeys(ctx context.Context, tenantID string, since time.Time, keys map[uint64]struct{}, limit int) ([]byte, error) {
 	var out trace.Builder
 	filter := newKeyFilter(keys)
-	for _, seg := range k.store.segmentsSince(tenantID, since) {
+	for _, seg := range s.segmentsSince(tenantID, since) {
 		var rows []uint32
 		size, spanBytes := 0, int(seg.Info().Bytes)/max(1, seg.Info().Rows)
-		err := k.take(ctx, seg, keys, filter, func(row uint32) bool {
+		err := s.takeKeys(ctx, seg, keys, filter, func(row uint32) bool {
 			rows = append(rows, row)
 			size += spanBytes
 			return size < limit

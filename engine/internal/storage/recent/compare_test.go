@@ -45,7 +45,7 @@ func TestCompareReusesBlocks(t *testing.T) {
 				Query: "{ nestedSetParent < 0 } | compare({ status = error })", Step: (run + 1) * int64(time.Minute),
 				Start: querytest.Epoch + run*int64(7*time.Minute), End: querytest.Epoch + int64(40*time.Minute),
 			}
-			r, err := metrics.Run(t.Context(), sources, req)
+			r, err := querytest.RunMetrics(t.Context(), sources, req)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -126,7 +126,7 @@ func TestCompareWhileUserExplores(t *testing.T) {
 
 func compareOn(t *testing.T, sources []columnar.Source, req metrics.Request, threads int) []metrics.Series {
 	run := func(req metrics.Request) (*metrics.Result, error) {
-		r, err := executor.Run(t.Context(), &query.Request{Metrics: &req}, sources, threads)
+		r, err := executor.NewQuery(&query.Request{Metrics: &req}, nil, sources).Run(t.Context(), threads)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -14,7 +14,7 @@ import (
 )
 
 // isDue reports whether the head should be cut now. Growing traces are held back only in a cut at the usual age: a
-// full head needs the room, and spans that have waited (see [Store.Waited]) must not do so again.
+// full head needs the room.
 func (s *Store) isDue(t *tenantState) (due, holdBack bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -26,11 +26,7 @@ func (s *Store) isDue(t *tenantState) (due, holdBack bool) {
 		return true, false
 	}
 	aged := time.Duration(now.UnixNano()-h.oldest).Abs() >= s.cfg.MaxAge // also after the clock went back
-	if !aged {
-		return false, false
-	}
-	_, waited := s.Waited(t.id)
-	return true, !waited
+	return aged, aged
 }
 
 // isFull reports whether a head has reached the size of a block, in spans or in bytes.

@@ -4,8 +4,6 @@ import "time"
 
 // Held returns a range that covers the timestamps of the spans that are not in the bucket, or were uploaded less than
 // visible ago. Both times are multiples of ten minutes. They are zero if the store has no such span.
-//
-// Not for use outside this module.
 func (s *Store) Held(visible time.Duration) (from, to time.Time) {
 	var held timeRange
 	now := s.cfg.Now()
@@ -32,8 +30,6 @@ func (s *Store) Held(visible time.Duration) (from, to time.Time) {
 
 // OnArrival sets a function that gets the range of each push or copy, rounded as by [Store.Held]. The push is
 // acknowledged after the function has returned. Call OnArrival before the first push.
-//
-// Not for use outside this module.
 func (s *Store) OnArrival(f func(from, to time.Time)) { s.onArrival = f }
 
 func (s *Store) noteArrival(r timeRange) {

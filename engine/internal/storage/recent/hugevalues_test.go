@@ -12,6 +12,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/query/metrics"
 	"github.com/ringctl/ringctl/engine/internal/query/querytest"
 	"github.com/ringctl/ringctl/engine/internal/support/budget"
+	"github.com/ringctl/ringctl/engine/internal/support/gap"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
@@ -50,7 +51,7 @@ func TestCompareShortensHugeLabels(t *testing.T) {
 				Query: "{ } | compare({ status = error }, 3)", Start: querytest.Epoch, End: querytest.Epoch + 60e9, Instant: true,
 			}
 			ctx := budget.NewContext(t.Context(), budget.New(0, "").Query(10<<20, "limit"))
-			r, err := metrics.Run(ctx, sources, req)
+			r, err := querytest.RunMetrics(ctx, sources, req)
 			if err != nil {
 				t.Fatalf("kind %d in %s: got %v, want a result within less memory than the values take", kind, place, err)
 			}
@@ -89,11 +90,11 @@ func TestCompareBoundsLongKeys(t *testing.T) {
 		b.AddSpan(&s)
 	}
 	req := metrics.Request{Query: "{ } | compare({ status = error })", Start: 1e18 - 1, End: 1e18 + 1, Instant: true}
-	r, err := metrics.Run(t.Context(), placesOfText(t, [][]byte{b.Append(nil), nil})["block"], req)
+	r, err := querytest.RunMetrics(t.Context(), placesOfText(t, [][]byte{b.Append(nil), nil})["block"], req)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got, want := strings.Join(r.Partial, "; "), "8 MiB of keys"; !strings.Contains(got, want) {
+	if got, want := strings.Join(gap.Texts(r.Partial), "; "), "8 MiB of keys"; !strings.Contains(got, want) {
 		t.Errorf("got the gaps %q, want %q", got, want)
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/columnar"
 	"github.com/ringctl/ringctl/engine/internal/query/metrics"
+	"github.com/ringctl/ringctl/engine/internal/query/querytest"
 	"github.com/ringctl/ringctl/engine/internal/query/search"
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
 	"github.com/ringctl/ringctl/internal/spans/trace"
@@ -172,7 +173,7 @@ func TestAServerFindsItsClientInACrowdedTrace(t *testing.T) {
 	client := headOf(t, append(crowd(100, 1), call(trace.SpanKindClient, 1e9)))
 	server := headOf(t, [][]byte{call(trace.SpanKindServer, 1e9+5)})
 	req := metrics.Request{Query: "{ nestedSetParent < 0 } | count_over_time()", Start: 1, End: 4e9, Step: 4e9}
-	r, err := metrics.Run(t.Context(), []columnar.Source{one{client}, one{server}}, req)
+	r, err := querytest.RunMetrics(t.Context(), []columnar.Source{one{client}, one{server}}, req)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -187,7 +188,7 @@ func TestAServerFindsItsClientInACrowdedTrace(t *testing.T) {
 
 func searchAll(t *testing.T, sources ...columnar.Source) *search.Result {
 	t.Helper()
-	res, err := search.Run(t.Context(), sources, search.Request{Query: "{ }", Limit: 10, SpansPerSet: 100, SpanKeys: true})
+	res, err := querytest.RunSearch(t.Context(), sources, search.Request{Query: "{ }", Limit: 10, SpansPerSet: 100, SpanKeys: true})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -94,8 +94,8 @@ func checkShortList(t *testing.T, b *block.Block) {
 			t.Fatal(err)
 		}
 		keys := r.Scopes[0].Tags
-		if got, want := keys[len(keys)-2:], []string{"route.x", "route.y"}; !slices.Equal(got, want) || len(r.Lacks) != 1 {
-			t.Errorf("filter %q: got the last keys %q and gaps %v, want %q and a gap", filter, got, r.Lacks, want)
+		if got, want := keys[len(keys)-2:], []string{"route.x", "route.y"}; !slices.Equal(got, want) || len(r.Partial) != 1 {
+			t.Errorf("filter %q: got the last keys %q and gaps %v, want %q and a gap", filter, got, r.Partial, want)
 		}
 	}
 }

@@ -202,7 +202,7 @@ func TestAllKeysReadOverflowOnce(t *testing.T) {
 			t.Fatal(err)
 		}
 		req := metrics.Request{Query: "{ } | compare({ status = error })", Start: 1e18 - 1, End: 1e18 + 1, Instant: true}
-		r, err := metrics.Run(t.Context(), []columnar.Source{b}, req)
+		r, err := querytest.RunMetrics(t.Context(), []columnar.Source{b}, req)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -242,11 +242,11 @@ func TestCompareUnlistedKeys(t *testing.T) {
 	if left := reference.CheckCompare(t, inBlock(otlp), req, req.MaxSeries); left < 30_000 {
 		t.Errorf("got %d attributes left out, want more than the 30,000 keys", left)
 	}
-	r, err := metrics.Run(t.Context(), inBlock(spansWithKeys(0, 1000, 51)), req)
+	r, err := querytest.RunMetrics(t.Context(), inBlock(spansWithKeys(0, 1000, 51)), req)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got, want := strings.Join(r.Partial, "; "), "the spans have more than 50000 keys"; !strings.Contains(got, want) {
+	if got, want := strings.Join(gap.Texts(r.Partial), "; "), "the spans have more than 50000 keys"; !strings.Contains(got, want) {
 		t.Errorf("got the gaps %q, want %q", got, want)
 	}
 }
@@ -420,8 +420,8 @@ func checkUnlistedTags(t *testing.T, sources []columnar.Source) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if len(all.Lacks) != 1 || all.Lacks[0].Code != gap.Rare {
-			t.Errorf("keys of %q: got the gaps %v, want one for rare keys", filter, all.Lacks)
+		if len(all.Partial) != 1 || all.Partial[0].Code != gap.Rare {
+			t.Errorf("keys of %q: got the gaps %v, want one for rare keys", filter, all.Partial)
 		}
 	}
 	values, err := tags.Values(t.Context(), sources, tags.ValuesRequest{Tag: "event.last.event"})

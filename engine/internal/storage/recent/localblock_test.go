@@ -12,6 +12,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/engine/internal/query/executor"
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
+	"github.com/ringctl/ringctl/engine/internal/support/gap"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
@@ -49,7 +50,7 @@ func TestALargeBlockIsClosedToo(t *testing.T) {
 
 func TestAClosedBlockIsOpenedAgain(t *testing.T) {
 	s, _ := closedBlock(t, spansWithKeys(0, 3, 1))
-	keys, err := s.Keys(true).SpanKeys(t.Context(), "a", time.Unix(0, 0), nil, 0, 1)
+	keys, err := s.SpanKeys(t.Context(), "a", time.Unix(0, 0), nil, 0, 1)
 	if err != nil || len(keys) != 3 {
 		t.Errorf("got %d keys and the error %v, want 3", len(keys), err)
 	}
@@ -64,15 +65,15 @@ func TestAClosedBlockThatCannotBeOpenedIsAGap(t *testing.T) {
 	if err := os.Truncate(filepath.Join(dir, block.DataName), 10); err != nil {
 		t.Fatal(err)
 	}
-	r, err := executor.Run(t.Context(), &query.Request{Tenant: "a", TraceID: &trace.ID{1}}, s.Sources("a", nil), 1)
-	if err != nil || len(r.Gaps()) != 1 || !strings.Contains(r.Gaps()[0], filepath.Base(dir)) {
+	r, err := executor.NewQuery(&query.Request{Tenant: "a", TraceID: &trace.ID{1}}, nil, s.Sources("a", nil)).Run(t.Context(), 1)
+	if err != nil || len(r.Gaps()) != 1 || !strings.Contains(gap.Texts(r.Gaps())[0], filepath.Base(dir)) {
 		t.Errorf("got the response %+v and the error %v, want one gap that names the block", r, err)
 	}
 	if held, err := s.Holds(t.Context(), "a", []trace.ID{{0xff, 1}}); err == nil {
 		t.Errorf("got the held traces %v, want an error", held)
 	}
 	for _, byContent := range []bool{false, true} {
-		if keys, err := s.Keys(byContent).SpanKeys(t.Context(), "a", time.Unix(0, 0), nil, 0, 1); err == nil {
+		if keys, err := s.SpanKeys(t.Context(), "a", time.Unix(0, 0), nil, 0, 1); err == nil {
 			t.Errorf("by content %v: got the keys %v, want an error", byContent, keys)
 		}
 	}

@@ -116,30 +116,30 @@ func checkLongText(t *testing.T, reference *querytest.Reference, sources []colum
 		checkCount(limited(), t, reference, sources, req)
 	}
 	req.Query = "{ } | compare({ status = error })"
-	if r, err := metrics.Run(limited(), sources, req); err != nil || len(r.Partial) > 0 {
+	if r, err := querytest.RunMetrics(limited(), sources, req); err != nil || len(r.Partial) > 0 {
 		t.Fatalf("%s: got %.50v, %v, want a complete result", req.Query, r, err)
 	}
 	reference.CheckCompare(t, sources, req, 10_000)
 
 	req.Query = fmt.Sprintf("{ } | sum_over_time(%s)", attr)
-	if r, err := metrics.Run(limited(), sources, req); err != nil || len(r.Partial) > 0 {
+	if r, err := querytest.RunMetrics(limited(), sources, req); err != nil || len(r.Partial) > 0 {
 		t.Fatalf("%s: got %.50v, %v, want a complete result", req.Query, r, err)
 	}
 	checkTagsOfLongText(limited, t, sources, attr)
 
 	summed := search.Request{Query: fmt.Sprintf(`{ } | max(%s * 2) > 0`, attr), Limit: 10}
-	if found, err := search.Run(limited(), sources, summed); err != nil || len(found.Traces) != 0 {
+	if found, err := querytest.RunSearch(limited(), sources, summed); err != nil || len(found.Traces) != 0 {
 		t.Fatalf("%s: got %.50v, %v, want no traces", summed.Query, found, err)
 	}
 
 	grouped := search.Request{Query: fmt.Sprintf(`{ } | by(%s > "5")`, attr), Limit: 10}
-	found, err := search.Run(limited(), sources, grouped)
+	found, err := querytest.RunSearch(limited(), sources, grouped)
 	if err != nil || len(found.Traces) != grouped.Limit {
 		t.Fatalf("%s: got %.50v, %v, want %d traces", grouped.Query, found, err, grouped.Limit)
 	}
 
 	query := fmt.Sprintf(`{ %s =~ "QUOTA.*" }`, attr)
-	found, err = search.Run(limited(), sources, search.Request{Query: query, Limit: 1000})
+	found, err = querytest.RunSearch(limited(), sources, search.Request{Query: query, Limit: 1000})
 	if err != nil || len(found.Traces) == 0 {
 		t.Fatalf("%s: got %v, %v, want traces", query, found, err)
 	}
@@ -158,13 +158,13 @@ func checkTagsOfLongText(limited func() context.Context, t *testing.T, sources [
 	}
 	for maxBytes, stops := range map[int]bool{100 << 10: true, 4 << 20: false} {
 		values, err = tags.Values(t.Context(), sources, tags.ValuesRequest{Tag: attr, MaxBytes: maxBytes})
-		if err != nil || !values.Cut || len(values.Values) == 0 || (len(values.Lacks) == 1) != stops {
+		if err != nil || !values.Cut || len(values.Values) == 0 || (len(values.Partial) == 1) != stops {
 			t.Fatalf("values of %s within %d bytes: got %.50v, %v, want a cut list that ends early: %t",
 				attr, maxBytes, values, err, stops)
 		}
 	}
 	values, err = tags.Values(t.Context(), sources, tags.ValuesRequest{Tag: attr, Limit: 2, MaxBytes: 100 << 10})
-	if err != nil || len(values.Values) != 2 || len(values.Lacks) != 1 {
+	if err != nil || len(values.Values) != 2 || len(values.Partial) != 1 {
 		t.Fatalf("two values of %s: got %.50v, %v, want a list that ends early", attr, values, err)
 	}
 	keys, err := tags.Keys(limited(), sources, tags.Request{Query: filter})
@@ -225,7 +225,7 @@ func checkCount(
 	ctx context.Context, t *testing.T, reference *querytest.Reference, sources []columnar.Source, req metrics.Request,
 ) {
 	t.Helper()
-	r, err := metrics.Run(ctx, sources, req)
+	r, err := querytest.RunMetrics(ctx, sources, req)
 	if err != nil || len(r.Partial) > 0 {
 		t.Fatalf("%s: got %v, %v, want a complete result", req.Query, r, err)
 	}

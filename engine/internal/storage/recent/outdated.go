@@ -26,8 +26,6 @@ func (s *Store) HasOutdated(tenantID string) bool {
 }
 
 // HasAnyOutdated is [Store.HasOutdated] for all tenants.
-//
-// Not for use outside this module.
 func (s *Store) HasAnyOutdated() bool {
 	now := s.cfg.Now()
 	return slices.ContainsFunc(s.allTenants(), func(t *tenantState) bool { return s.holdsOutdated(t, now) })

@@ -70,7 +70,7 @@ func TestCompareLongLabelsOfRareKeys(t *testing.T) {
 	for place, sources := range placesOf(t, otlp) {
 		t.Run(place, func(t *testing.T) {
 			reference.CheckCompare(t, sources, req, 10_000) // it does not tell the labels of maps and bytes apart
-			again, err := metrics.Run(t.Context(), sources, req)
+			again, err := querytest.RunMetrics(t.Context(), sources, req)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -14,8 +14,6 @@ type Placement struct {
 	ZoneAware bool `json:"zoneAware"`
 	// FewestCopies is set if spans of an earlier placement may still have only so many copies.
 	FewestCopies int `json:"fewestCopies,omitempty"`
-	// HadPeers says that the ring had other instances.
-	HadPeers bool `json:"hadPeers,omitempty"`
 }
 
 // LoadPlacement returns what was saved last, or the zero value. For a damaged file it assumes a single copy.

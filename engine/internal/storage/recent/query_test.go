@@ -9,6 +9,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/columnar"
 	"github.com/ringctl/ringctl/engine/internal/query/metrics"
+	"github.com/ringctl/ringctl/engine/internal/query/querytest"
 	"github.com/ringctl/ringctl/engine/internal/query/search"
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
 )
@@ -52,7 +53,7 @@ func BenchmarkQuery(b *testing.B) {
 			for range 5 {
 				ctx := columnar.WithMeter(b.Context(), &meter)
 				start := time.Now()
-				res, err := search.Run(ctx, sources, search.Request{Query: q.q, Limit: 1 << 17, SkipServices: true})
+				res, err := querytest.RunSearch(ctx, sources, search.Request{Query: q.q, Limit: 1 << 17, SkipServices: true})
 				if err != nil {
 					b.Fatal(q.name, err)
 				}
@@ -71,7 +72,7 @@ func BenchmarkQuery(b *testing.B) {
 			best := time.Duration(1 << 62)
 			for range 5 {
 				start := time.Now()
-				if _, err := metrics.Run(b.Context(), sources, metrics.Request{Query: q, Start: meta.Start.UnixNano(), End: meta.End.UnixNano(), Step: int64(15 * time.Second)}); err != nil {
+				if _, err := querytest.RunMetrics(b.Context(), sources, metrics.Request{Query: q, Start: meta.Start.UnixNano(), End: meta.End.UnixNano(), Step: int64(15 * time.Second)}); err != nil {
 					b.Fatal(err)
 				}
 				best = min(best, time.Since(start))

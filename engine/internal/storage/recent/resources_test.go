@@ -247,8 +247,8 @@ func resourceResults(t *testing.T, source columnar.Source, spans string) []any {
 		Query: spans + " | rate() by (resource.service.name, .k3)", Start: querytest.Epoch, End: querytest.Epoch + 60e9,
 	}
 	plan, err1 := metrics.Prepare(req)
-	counted, err2 := metrics.Run(t.Context(), sources, req)
-	found, err3 := search.Run(t.Context(), sources, search.Request{Query: spans, Limit: 10_000})
+	counted, err2 := querytest.RunMetrics(t.Context(), sources, req)
+	found, err3 := querytest.RunSearch(t.Context(), sources, search.Request{Query: spans, Limit: 10_000})
 	keys, err4 := tags.Keys(t.Context(), sources, tags.Request{Query: spans})
 	values, err5 := tags.Values(t.Context(), sources, tags.ValuesRequest{Tag: "resource.service.name", Query: spans})
 	if err := errors.Join(err1, err2, err3, err4, err5); err != nil {

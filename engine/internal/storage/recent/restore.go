@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -64,9 +65,9 @@ func (s *Store) restore() error {
 		s.times.segments = map[uint64]timeRange{segment - 1: s.times.stored}
 	}
 	s.findOtherFiles()
-	s.loadWaited(lastWrite)
+	s.removeWaited()
 	for _, t := range s.tenants {
-		arrival := max(lastWrite.UnixNano(), s.waited.last[t.id])
+		arrival := lastWrite.UnixNano()
 		if t.head.rows > 0 && !lastWrite.IsZero() && s.isOutdated(arrival, s.cfg.Now().Add(s.cfg.MaxAge)) {
 			t.head.oldest = arrival
 			signal(s.work) // cut them before new spans arrive
@@ -84,6 +85,14 @@ func (s *Store) restore() error {
 		s.dropDamagedLog()
 	}
 	return nil
+}
+
+// removeWaited removes the file in which the releases 0.3.0 to 0.7.0 named the tenants whose spans are older than the
+// log suggests. Queries recognize such spans by their timestamps, as they do with other late spans.
+func (s *Store) removeWaited() {
+	if err := os.Remove(filepath.Join(s.cfg.Dir, "waited")); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		s.logFailure("tidy", "", err)
+	}
 }
 
 // dropDamagedLog moves all spans into blocks. Otherwise each start would find the damage again, also after the loss is

@@ -60,7 +60,7 @@ func seriesText(t *testing.T, sources []columnar.Source, req metrics.Request) (l
 	if err != nil {
 		t.Fatal(err)
 	}
-	r, err := metrics.Run(t.Context(), sources, req)
+	r, err := querytest.RunMetrics(t.Context(), sources, req)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -102,8 +102,8 @@ func TestRoundTripsAndBytesOfFirstQueries(t *testing.T) {
 				sources = append(sources, open)
 			}
 			began := time.Now()
-			r, err := executor.Run(t.Context(), &c.request, sources, 1)
-			if err != nil || len(r.AllGaps()) > 0 {
+			r, err := executor.NewQuery(&c.request, nil, sources).Run(t.Context(), 1)
+			if err != nil || len(r.Gaps()) > 0 {
 				t.Fatalf("got %+v and the error %v, want a whole result", r, err)
 			}
 			synctest.Wait()

@@ -54,7 +54,6 @@ func (s *Store) cutAndSeal(ctx context.Context) {
 			}
 		}
 	}
-	s.saveWaited()
 	if err := s.releaseWriters(s.cfg.Now().UnixNano() - idleAfter); err != nil {
 		s.logFailure("release", "", err)
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"math/bits"
-	"strconv"
 
 	"github.com/ringctl/ringctl/engine/internal/columnar"
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
@@ -17,63 +16,62 @@ import (
 // rowKeys holds the key of each row.
 const rowKeys columnar.ResultKind[[]uint64] = "replica keys"
 
-// each visits the spans of the traces that wanted accepts, until visit returns false. A nil wanted accepts all.
-func (k Keys) each(
+// eachKey visits the spans of the traces that wanted accepts, until visit returns false. A nil wanted accepts all.
+func (s *Store) eachKey(
 	ctx context.Context, a arrived, wanted func(trace.ID) bool, visit func(row uint32, key uint64) bool,
 ) (err error) {
 	if head, ok := a.Segment.(*segment); ok {
-		k.eachInHead(head, a.first, wanted, visit)
-	} else if err := k.eachInBlock(ctx, a.Segment, wanted, visit); err != nil {
+		s.eachKeyInHead(head, a.first, wanted, visit)
+	} else if err := s.eachKeyInBlock(ctx, a.Segment, wanted, visit); err != nil {
 		return fmt.Errorf("compare replicas: %w", err)
 	}
 	return ctx.Err()
 }
 
-// eachInHead visits the rows from first on, in the order of their arrival.
-func (k Keys) eachInHead(s *segment, first int, wanted func(trace.ID) bool, visit func(row uint32, key uint64) bool) {
-	span, kind := s.cols.Fixed[block.ColSpanID].Ints, s.cols.Fixed[block.ColKind].Codes
+// eachKeyInHead visits the rows from first on, in the order of their arrival.
+func (s *Store) eachKeyInHead(
+	head *segment, first int, wanted func(trace.ID) bool, visit func(row uint32, key uint64) bool,
+) {
+	span, kind := head.cols.Fixed[block.ColSpanID].Ints, head.cols.Fixed[block.ColKind].Codes
 	accepted, ofTrace, read := false, uint64(0), 0
 	var chosen columnar.Bitmap // the traces that wanted accepts, if asking once for each is less work
-	if wanted != nil && len(s.cols.IDs) < s.cols.Rows-first {
-		chosen = columnar.NewBitmap(len(s.cols.IDs))
-		for no, id := range s.cols.IDs {
+	if wanted != nil && len(head.cols.IDs) < head.cols.Rows-first {
+		chosen = columnar.NewBitmap(len(head.cols.IDs))
+		for no, id := range head.cols.IDs {
 			if wanted(id) {
 				chosen.Set(uint32(no))
 			}
 		}
 	}
-	defer func() { k.store.m.compared.Add(float64(read)) }()
-	for row := first; row < s.cols.Rows; row++ {
-		if no := s.cols.Trace[row]; row == first || no != s.cols.Trace[row-1] {
+	defer func() { s.m.compared.Add(float64(read)) }()
+	for row := first; row < head.cols.Rows; row++ {
+		if no := head.cols.Trace[row]; row == first || no != head.cols.Trace[row-1] {
 			if chosen != nil {
 				accepted = chosen.Has(no)
 			} else {
-				accepted = wanted == nil || wanted(s.cols.IDs[no])
+				accepted = wanted == nil || wanted(head.cols.IDs[no])
 			}
 			if accepted {
-				ofTrace = traceKey(s.cols.IDs[no])
+				ofTrace = traceKey(head.cols.IDs[no])
 			}
 		}
 		if !accepted {
 			continue
 		}
 		read++
-		key := spanKey(ofTrace, span[row], int64(kind[row]))
-		if k.byContent {
-			key = contentKey(key, s.cols.Content[row])
-		}
+		key := contentKey(spanKey(ofTrace, span[row], int64(kind[row])), head.cols.Content[row])
 		if !visit(uint32(row), key) {
 			return
 		}
 	}
 }
 
-// eachInBlock reads only the trace IDs of a segment if it wants none of its traces.
-func (k Keys) eachInBlock(
+// eachKeyInBlock reads only the trace IDs of a segment if it wants none of its traces.
+func (s *Store) eachKeyInBlock(
 	ctx context.Context, seg columnar.Segment, wanted func(trace.ID) bool, visit func(row uint32, key uint64) bool,
 ) error {
 	if wanted == nil {
-		keys, err := k.ofRows(ctx, seg)
+		keys, err := s.keysOfRows(ctx, seg)
 		for row, key := range keys {
 			if !visit(uint32(row), key) {
 				break
@@ -91,7 +89,7 @@ func (k Keys) eachInBlock(
 			continue
 		}
 		if keys == nil {
-			if keys, err = k.ofRows(ctx, seg); err != nil {
+			if keys, err = s.keysOfRows(ctx, seg); err != nil {
 				return err
 			}
 		}
@@ -111,10 +109,10 @@ func rowAt(traces *columnar.Traces, at uint32) uint32 {
 	return at
 }
 
-// ofRows returns the key of each row of a block's segment. The caller does not change them.
-func (k Keys) ofRows(ctx context.Context, seg columnar.Segment) ([]uint64, error) {
-	k.store.m.compared.Add(float64(seg.Info().Rows))
-	slot := rowKeys.In(seg, strconv.FormatBool(k.byContent))
+// keysOfRows returns the key of each row of a block's segment. The caller does not change them.
+func (s *Store) keysOfRows(ctx context.Context, seg columnar.Segment) ([]uint64, error) {
+	s.m.compared.Add(float64(seg.Info().Rows))
+	slot := rowKeys.In(seg, "")
 	if keys, ok := slot.Get(); ok {
 		return keys, nil
 	}
@@ -138,14 +136,12 @@ func (k Keys) ofRows(ctx context.Context, seg columnar.Segment) ([]uint64, error
 			keys[row] = spanKey(ofTrace, span.Int(row), kind.Int(row))
 		}
 	}
-	if k.byContent {
-		contents, err := arrived{Segment: seg}.contents(ctx)
-		if err != nil {
-			return nil, err
-		}
-		for row, c := range contents {
-			keys[row] = contentKey(keys[row], c)
-		}
+	contents, err := arrived{Segment: seg}.contents(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for row, c := range contents {
+		keys[row] = contentKey(keys[row], c)
 	}
 	slot.Put(ctx, keys, 8*len(keys))
 	return keys, nil
@@ -175,11 +171,11 @@ func newKeyFilter(keys map[uint64]struct{}) keyFilter {
 	return f
 }
 
-// take removes the keys of a segment's spans from a set, and calls found with their rows until it returns false.
-func (k Keys) take(
+// takeKeys removes the keys of a segment's spans from a set, and calls found with their rows until it returns false.
+func (s *Store) takeKeys(
 	ctx context.Context, a arrived, keys map[uint64]struct{}, filter keyFilter, found func(row uint32) bool,
 ) error {
-	return k.each(ctx, a, nil, func(row uint32, key uint64) bool {
+	return s.eachKey(ctx, a, nil, func(row uint32, key uint64) bool {
 		if !filter.bits.Has(uint32(key >> filter.shift)) {
 			return true
 		}

@@ -29,8 +29,8 @@ func (s listedSource) Segments() []columnar.Segment { *s.lists++; return s.Sourc
 
 func executed(ctx context.Context, t *testing.T, req *query.Request, sources []columnar.Source) (text string) {
 	t.Helper()
-	r, err := executor.Run(ctx, req, sources, 1)
-	if err != nil || len(r.AllGaps()) > 0 {
+	r, err := executor.NewQuery(req, nil, sources).Run(ctx, 1)
+	if err != nil || len(r.Gaps()) > 0 {
 		t.Fatalf("got %+v and %v, want a complete response", r, err)
 	}
 	if req.Search != nil {

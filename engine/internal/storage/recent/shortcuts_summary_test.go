@@ -19,6 +19,7 @@ import (
 	hourly "github.com/ringctl/ringctl/engine/internal/query/summary"
 	"github.com/ringctl/ringctl/engine/internal/query/tags"
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
@@ -41,6 +42,14 @@ type summarizedBucket struct {
 
 func (b *summarizedBucket) Open(_ context.Context, _, id string) (columnar.Source, error) {
 	return b.blocks[id], nil
+}
+
+func (b *summarizedBucket) OpenTrace(ctx context.Context, tenantID, id string, _ trace.ID) (columnar.Source, error) {
+	return b.Open(ctx, tenantID, id)
+}
+
+func (b *summarizedBucket) OpenWithoutFields(ctx context.Context, tenantID, id string) (columnar.Source, error) {
+	return b.Open(ctx, tenantID, id)
 }
 
 func (b *summarizedBucket) OpenSummary(ctx context.Context, _ string, n hourly.Name) (*hourly.Summary, error) {
@@ -248,7 +257,7 @@ func testSummariesChangeNoResult(t *testing.T) {
 			b, job, open := whole.disturbed(r)
 			job.Request = *req
 			if req.Metrics != nil && !query.NeedsWholeTraces(req.Metrics.Query) {
-				job.Request = *req.WithTokens(nil, []dedup.TokenRange{})
+				job.Request = *req.WithTokens(nil, []ring.TokenRange{})
 				job.RecentBlocks = slices.DeleteFunc(slices.Sorted(maps.Keys(b.blocks)), func(id string) bool {
 					return n%4 > 1 || slices.Contains(job.Blocks, id) // a block that is left out may be with another job
 				})

@@ -16,6 +16,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/query/search"
 	"github.com/ringctl/ringctl/engine/internal/query/tags"
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
+	"github.com/ringctl/ringctl/engine/internal/support/gap"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
@@ -109,11 +110,11 @@ func randomRequest(t *testing.T, r *rand.Rand) (name string, run func([]columnar
 			req.Limit = 1 + r.Intn(10) // without an order, any traces within the limit would do
 		}
 		return fmt.Sprintf("%+v", req), func(in []columnar.Source) (any, []string, error) {
-			res, err := search.Run(t.Context(), in, req)
+			res, err := querytest.RunSearch(t.Context(), in, req)
 			if err != nil {
 				return nil, nil, err
 			}
-			return res.Traces, res.Partial, nil
+			return res.Traces, gap.Texts(res.Partial), nil
 		}
 	case 2:
 		req := tags.ValuesRequest{Tag: []string{"name", "rootName", ".a", "resource.service.name"}[r.Intn(4)], Query: filter}
@@ -122,7 +123,7 @@ func randomRequest(t *testing.T, r *rand.Rand) (name string, run func([]columnar
 			if err != nil {
 				return nil, nil, err
 			}
-			return res.Values, res.Partial, nil
+			return res.Values, gap.Texts(res.Partial), nil
 		}
 	}
 	req := metrics.Request{Query: querytest.RandomMetrics(r), Start: querytest.Epoch - 60e9, Step: 60e9}
@@ -137,11 +138,11 @@ func randomRequest(t *testing.T, r *rand.Rand) (name string, run func([]columnar
 		return "", nil
 	}
 	return req.Query, func(in []columnar.Source) (any, []string, error) {
-		res, err := metrics.Run(t.Context(), in, req)
+		res, err := querytest.RunMetrics(t.Context(), in, req)
 		if err != nil {
 			return nil, nil, err
 		}
-		return querytest.Series(t, plan, res), res.Partial, nil
+		return querytest.Series(t, plan, res), gap.Texts(res.Partial), nil
 	}
 }
 

@@ -45,7 +45,7 @@ func TestFewSpansAreShownWithTheirParents(t *testing.T) {
 	dir := t.TempDir()
 	whole := sealed(t, dir, h.snapshot(), block.WriterOptions{GroupRows: 2000})
 	places := map[string]columnar.Source{"head": one{newSegment(h.snapshot(), 1, h.summarize(h.snapshot()))}, "block": whole, "uncached": uncached(t, dir, whole)}
-	all, err := search.Run(t.Context(), []columnar.Source{mem}, search.Request{Query: "{ span:parentID != nil }", Limit: 1000, SpansPerSet: 100})
+	all, err := querytest.RunSearch(t.Context(), []columnar.Source{mem}, search.Request{Query: "{ span:parentID != nil }", Limit: 1000, SpansPerSet: 100})
 	if err != nil || len(all.Traces) < 20 {
 		t.Fatal(len(all.Traces), err)
 	}
@@ -54,12 +54,12 @@ func TestFewSpansAreShownWithTheirParents(t *testing.T) {
 		sp := tr.Sets[0].Spans[len(tr.Sets[0].Spans)-1]
 		for _, list := range []string{"parent.name", "parent.duration", "span:childCount", "nestedSetParent, name", "kind, parent.kind, status", "span:parentID, event:name"} {
 			req := search.Request{Query: fmt.Sprintf(`{ span:id = "%x" } | select(%s)`, sp.ID[:], list), Limit: 10}
-			want, err := search.Run(t.Context(), []columnar.Source{mem}, req)
+			want, err := querytest.RunSearch(t.Context(), []columnar.Source{mem}, req)
 			if err != nil {
 				t.Fatal(req.Query, err)
 			}
 			for place, src := range places {
-				got, err := search.Run(t.Context(), []columnar.Source{src}, req)
+				got, err := querytest.RunSearch(t.Context(), []columnar.Source{src}, req)
 				if err != nil || len(got.Partial) > 0 {
 					t.Fatalf("%s in %s: %v %v", req.Query, place, err, got)
 				}

@@ -39,7 +39,7 @@ func TestSlowestTracesSkipRowGroups(t *testing.T) {
 	}
 	for _, filter := range []string{`{ duration > 1ms }`, `{ name = "b" }`, `{ duration < 500ms }`} {
 		run := func(sources []columnar.Source) []search.Trace {
-			found, err := search.Run(t.Context(), sources, search.Request{Query: filter + ` with (order="slowest")`, Limit: 7})
+			found, err := querytest.RunSearch(t.Context(), sources, search.Request{Query: filter + ` with (order="slowest")`, Limit: 7})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -54,7 +54,7 @@ func TestSlowestTracesSkipRowGroups(t *testing.T) {
 	for _, s := range with[0].Segments() {
 		watched = append(watched, one{&watchedSegment{s.(boundedSegment), read}})
 	}
-	_, err := search.Run(t.Context(), watched, search.Request{Query: `{} with (order="slowest")`, Limit: 7})
+	_, err := querytest.RunSearch(t.Context(), watched, search.Request{Query: `{} with (order="slowest")`, Limit: 7})
 	if err != nil || len(read) == 0 || len(read) > len(watched)/4 {
 		t.Errorf("got %d of %d row groups read and the error %v, want at most a quarter", len(read), len(watched), err)
 	}

@@ -88,13 +88,13 @@ func (p splitPlaces) check(t *testing.T, text string) bool {
 	return p.compare(t, text, func(sources []columnar.Source) (any, error) {
 		plan, err := metrics.Prepare(hourOf(text))
 		if err != nil {
-			found, err := search.Run(t.Context(), sources, search.Request{Query: text, Limit: 1000})
+			found, err := querytest.RunSearch(t.Context(), sources, search.Request{Query: text, Limit: 1000})
 			if err != nil {
 				return nil, err
 			}
 			return found.Traces, nil
 		}
-		counted, err := metrics.Run(t.Context(), sources, hourOf(text))
+		counted, err := querytest.RunMetrics(t.Context(), sources, hourOf(text))
 		if err != nil {
 			return nil, err
 		}
@@ -246,7 +246,7 @@ func TestSpanWhoseEndOverflowsIsFoundAtItsStart(t *testing.T) {
 	}
 	for _, source := range []columnar.Source{head, sealed(t, t.TempDir(), columns, block.WriterOptions{})} {
 		req := search.Request{Query: "{ }", Start: 2e18 - 1, End: 2e18 + 1}
-		if found, err := search.Run(t.Context(), []columnar.Source{source}, req); err != nil || len(found.Traces) != 1 {
+		if found, err := querytest.RunSearch(t.Context(), []columnar.Source{source}, req); err != nil || len(found.Traces) != 1 {
 			t.Errorf("%T: got %+v and the error %v, want one trace", source, found, err)
 		}
 	}

@@ -32,10 +32,6 @@ type Config struct {
 	MaxRows int
 	// MaxAge cuts a head when its oldest span is this old. Default 5m.
 	MaxAge time.Duration
-	// MaxSmallAge has no effect.
-	//
-	// Deprecated: Raise MaxAge to get fewer blocks.
-	MaxSmallAge time.Duration
 	// HoldBack keeps traces that got a span this recently out of a cut by age, so that
 	// few traces are split. Default 5s.
 	HoldBack time.Duration
@@ -75,7 +71,6 @@ type Config struct {
 	WAL wal.Options
 	// Disk is the file system of Dir, whose reserve pushes leave free, and BucketDisk that of a local bucket. Blocks are
 	// kept small enough for both. Nil: it has room for everything.
-	// Not for use outside this module.
 	Disk, BucketDisk *diskspace.Disk
 	// Removed reports whether an uploaded block has left the bucket again. While Disk is short of space, the copy of
 	// such a block is removed early. It may be nil.
@@ -181,7 +176,6 @@ type Store struct {
 	times      logTimes
 	onArrival  func(from, to time.Time) // nil for none
 	setAside   setAside
-	waited     waitedTenants
 
 	// cutting excludes cuts while a push is in the log but not yet in the head. Lock
 	// order: cutting, mu, tenantState.mu.
@@ -244,7 +238,6 @@ func Open(cfg Config, log *slog.Logger, reg prometheus.Registerer) (*Store, erro
 	cfg.setDefaults()
 	s := &Store{cfg: cfg, log: log, tenants: map[string]*tenantState{}, room: make(chan struct{}), cache: cfg.Cache,
 		work: make(chan struct{}, 1), uploadNow: make(chan struct{}, 1)}
-	s.waited.last = map[string]int64{}
 	s.smallWriters, s.largeWriter = newWriterPool(maxSmallSeals), newWriterPool(1)
 	var err error
 	if s.m, err = newMetrics(s, reg); err != nil {

@@ -59,8 +59,6 @@ func (t *tenantState) hasNewBlock() bool {
 
 // UploadedBlocks returns the blocks of all tenants that the store has uploaded, and still has on its disk. Callers must
 // not change them.
-//
-// Not for use outside this module.
 func (s *Store) UploadedBlocks() (metas []*block.Meta) {
 	for _, t := range s.allTenants() {
 		s.eachBlock(t.id, func(b *localBlock) {
@@ -72,8 +70,7 @@ func (s *Store) UploadedBlocks() (metas []*block.Meta) {
 	return metas
 }
 
-// uploadedName is the file that marks an uploaded block. Earlier releases look for
-// it too.
+// uploadedName is the file that marks an uploaded block.
 const uploadedName = "shipped"
 
 // uploadAll uploads the tenant's blocks that are not in the bucket yet.

@@ -13,7 +13,6 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/engine/internal/bucket/local"
 	"github.com/ringctl/ringctl/engine/internal/bucket/rangecache"
-	"github.com/ringctl/ringctl/engine/internal/columnar"
 	"github.com/ringctl/ringctl/engine/internal/columnar/parquet"
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
 	"github.com/ringctl/ringctl/engine/internal/storage/blockparts"
@@ -150,13 +149,4 @@ func readDedicated(ctx context.Context, b bucket.Bucket, tenantID, id string) ([
 		return nil, fmt.Errorf("parse %s: %w", block.MetaName, err)
 	}
 	return m.DedicatedColumns, nil
-}
-
-// OpenTrace opens a block for one call of [Block.OpenTrace].
-func OpenTrace(ctx context.Context, b bucket.Bucket, m *block.Meta, id trace.ID) (columnar.Source, error) {
-	open, err := OpenBlock(ctx, b, m, block.NewCache(0))
-	if err != nil {
-		return nil, err
-	}
-	return open.OpenTrace(ctx, id)
 }

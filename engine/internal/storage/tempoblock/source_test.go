@@ -73,7 +73,7 @@ func inPlace(t *testing.T, b bucket.Bucket, m *block.Meta, cache *block.Cache, f
 
 // resultOf returns the response to a request as text, without statistics.
 func resultOf(ctx context.Context, req *query.Request, sources []columnar.Source) string {
-	r, err := executor.Run(ctx, req, sources, 1)
+	r, err := executor.NewQuery(req, nil, sources).Run(ctx, 1)
 	if err != nil {
 		return err.Error()
 	}
@@ -173,7 +173,7 @@ func TestResultsEqualThoseOfConvertedBlocks(t *testing.T) {
 func bytesRead(t *testing.T, b bucket.Bucket, m *block.Meta, q string) int64 {
 	var meter columnar.Meter
 	open := inPlace(t, b, m, block.NewCache(64<<20), false)
-	must(executor.Run(columnar.WithMeter(t.Context(), &meter), &query.Request{Search: &search.Request{Query: q}}, []columnar.Source{open}, 1))
+	must(executor.NewQuery(&query.Request{Search: &search.Request{Query: q}}, nil, []columnar.Source{open}).Run(columnar.WithMeter(t.Context(), &meter), 1))
 	n, _ := meter.Total()
 	return n
 }
@@ -254,7 +254,7 @@ func TestRoundTripsDoNotGrowWithRowGroups(t *testing.T) {
 			if req.Tags != nil {
 				must(0, open.ListFields(t.Context()))
 			}
-			must(executor.Run(t.Context(), req, []columnar.Source{open}, 1))
+			must(executor.NewQuery(req, nil, []columnar.Source{open}).Run(t.Context(), 1))
 			if got := time.Since(began) / time.Second; got > 5 {
 				t.Errorf("%s: %d round trips for 30 row groups, want at most 5", must(json.Marshal(req)), got)
 			}

@@ -3,6 +3,7 @@ package tempoblock
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"sync/atomic"
 
@@ -207,3 +208,6 @@ func (s *segment) appendTrace(ctx context.Context, id trace.ID, to *trace.Builde
 		return row.otlp(to)
 	})
 }
+
+// errFound ends a search.
+var errFound = errors.New("found")

@@ -2,12 +2,15 @@ package tempoblock_test
 
 import (
 	"bytes"
+	"context"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
+	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/engine/internal/bucket/local"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
 	"github.com/ringctl/ringctl/engine/internal/storage/tempoblock"
 	"github.com/ringctl/ringctl/internal/spans/trace"
@@ -61,7 +64,7 @@ func TestReadTempoBlocks(t *testing.T) {
 				if got, err := tempotest.Describe(otlp); err != nil || got != want {
 					t.Fatalf("trace %d of the converted block: %v\n%s", i, err, difference(got, want))
 				}
-				src, err := tempoblock.OpenTrace(t.Context(), b, meta, traces[i].ID())
+				src, err := openTrace(t.Context(), b, meta, traces[i].ID())
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -75,7 +78,7 @@ func TestReadTempoBlocks(t *testing.T) {
 					t.Fatalf("trace %d: %v\n%s", i, err, difference(got, want))
 				}
 			}
-			if src, err := tempoblock.OpenTrace(t.Context(), b, meta, trace.ID{9}); err != nil || len(src.Segments()) != 0 {
+			if src, err := openTrace(t.Context(), b, meta, trace.ID{9}); err != nil || len(src.Segments()) != 0 {
 				t.Errorf("an absent trace: %v", err)
 			}
 		})
@@ -110,7 +113,7 @@ func TestFileOfAnotherWriter(t *testing.T) {
 		t.Fatal(err)
 	}
 	for i := range byte(14) {
-		otlp, err := f.Find(t.Context(), trace.ID{15: i})
+		otlp, err := find(t.Context(), f, trace.ID{15: i})
 		if err != nil || (otlp != nil) != (i >= 1 && i <= 12) {
 			t.Fatalf("trace %d: %d bytes, %v", i, len(otlp), err)
 		}
@@ -132,7 +135,27 @@ func TestBlockThatTempoHasJustMerged(t *testing.T) {
 	if err := os.Rename(filepath.Join(dir, "t/b/meta.json"), filepath.Join(dir, "t/b/meta.compacted.json")); err != nil {
 		t.Fatal(err)
 	}
-	if src, err := tempoblock.OpenTrace(t.Context(), b, m, tempotest.Traces()[0].ID()); err != nil || len(src.Segments()) == 0 {
+	if src, err := openTrace(t.Context(), b, m, tempotest.Traces()[0].ID()); err != nil || len(src.Segments()) == 0 {
 		t.Errorf("got no spans and error %v, want the trace", err)
 	}
+}
+
+// openTrace opens a block for the lookup of one trace.
+func openTrace(ctx context.Context, b bucket.Bucket, m *block.Meta, id trace.ID) (columnar.Source, error) {
+	open, err := tempoblock.OpenBlock(ctx, b, m, block.NewCache(0))
+	if err != nil {
+		return nil, err
+	}
+	return open.OpenTrace(ctx, id)
+}
+
+// find returns a trace as a conversion reads it, or nil.
+func find(ctx context.Context, f *tempoblock.File, wanted trace.ID) (otlp []byte, err error) {
+	err = f.Each(ctx, func(id trace.ID, b *trace.Builder) error {
+		if id == wanted {
+			otlp = b.Append(nil)
+		}
+		return nil
+	})
+	return otlp, err
 }

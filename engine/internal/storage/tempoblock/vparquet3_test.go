@@ -78,7 +78,7 @@ func TestVParquet3(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	found, err := f.Find(t.Context(), id)
+	found, err := find(t.Context(), f, id)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -21,13 +21,12 @@ func repeating(size, factor int) []byte {
 	return rec
 }
 
-// The size on the disk depends only on the record, also for a program that still calls SetSpareBytes.
+// The size on the disk depends only on the record.
 func TestRecordsAreCompressedWhateverCameBefore(t *testing.T) {
 	const size = 80 << 10
 	poor, good := repeating(size, 2), repeating(size, 10)
 	disk := waltest.New()
 	l := open(t, disk, wal.Options{})
-	l.SetSpareBytes(1 << 30)
 	var want []string
 	for i, rec := range append(slices.Repeat([][]byte{poor}, 40), good, poor, good) {
 		before := l.Stats().Bytes

@@ -40,10 +40,6 @@ type Options struct {
 	MaxRecord int
 	// Raw stores records uncompressed.
 	Raw bool
-	// MaxPause has no effect.
-	//
-	// Deprecated: Records that arrive during a sync share the next one without a pause.
-	MaxPause time.Duration
 	// FS is the file system. Default Disk.
 	FS FS
 	// Rand makes the markers of segments. Default crypto/rand.

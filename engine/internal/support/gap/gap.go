@@ -2,15 +2,11 @@
 //
 // A [Gap] is created where data turns out to be missing, and travels with the result to the frontend. Decisions on
 // the way use its [Code], never its text, which is for people and may change.
-//
-// Results also list their gaps as plain texts, in the fields Missing and Partial. Older nodes and programs know only
-// these lists, so a text may come without a gap; [Match] joins the two.
 package gap
 
 import (
 	"errors"
 	"fmt"
-	"strings"
 )
 
 // Code is the kind of a gap. Codes are sent between nodes, so they keep their numbers. A node treats a code that it
@@ -19,7 +15,7 @@ type Code uint32
 
 // The codes.
 const (
-	// Unknown is the code of a gap that was reported as a text only.
+	// Unknown is the code of a gap that another node has sent without one.
 	Unknown Code = 0
 	// Unreadable says that a block, recent data, or some of their rows could not be read.
 	Unreadable Code = 1
@@ -40,8 +36,7 @@ const (
 	// Rare says that compare() or a list of keys has left out some of tens of thousands of attributes, or that a list of
 	// values has left out long text. These results show only a choice anyway, so that is no reason to refuse them.
 	Rare Code = 9
-	// Waited says that a replica has kept spans for so long that older blocks may have copies, which would count twice.
-	Waited Code = 10
+	// The number 10 is taken: release 0.7.0 sends it.
 )
 
 var descriptions = map[Code]string{
@@ -54,7 +49,6 @@ var descriptions = map[Code]string{
 	Inconsistent: "parts cannot be combined",
 	Copying:      "replicas are copying spans",
 	Rare:         "rare attributes are left out",
-	Waited:       "spans may count twice",
 }
 
 // String describes all gaps with the code.
@@ -106,21 +100,4 @@ func Texts(gaps []Gap) (texts []string) {
 		texts = append(texts, g.Text)
 	}
 	return texts
-}
-
-// Match returns the gap of each text. A text without one is from an older node or program, and gets the code
-// [Unknown]; these put the cause after the last colon.
-func Match(texts []string, known []Gap) (gaps []Gap) {
-	byText := make(map[string]Gap, len(known))
-	for _, g := range known {
-		byText[g.Text] = g
-	}
-	for _, text := range texts {
-		g, ok := byText[text]
-		if !ok {
-			g = Gap{Text: text, Cause: strings.TrimSpace(text[strings.LastIndex(text, ": ")+1:])}
-		}
-		gaps = append(gaps, g)
-	}
-	return gaps
 }

@@ -43,11 +43,3 @@ func TestErrorKeepsItsCode(t *testing.T) {
 		t.Errorf("got %#v, want %#v", got, want)
 	}
 }
-
-func TestTextWithoutGapIsKept(t *testing.T) {
-	known := New(Limit, "too many series")
-	got := Match([]string{"block 7: read: timeout", known.Text}, []Gap{known})
-	if want := []Gap{{Unknown, "block 7: read: timeout", "timeout"}, known}; !slices.Equal(got, want) {
-		t.Errorf("got %#v, want %#v", got, want)
-	}
-}

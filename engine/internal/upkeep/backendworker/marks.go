@@ -160,9 +160,9 @@ func (w *Worker) examine(ctx context.Context, b catalog.StoredBlock, marks *trac
 		return false, err
 	}
 	for _, id := range pinned {
-		otlp, partial, err := search.FindTrace(ctx, []columnar.Source{source}, id)
+		otlp, partial, err := search.LookUp(ctx, []columnar.Source{source}, id)
 		if err == nil && len(partial) > 0 {
-			err = errors.New(partial[0])
+			err = errors.New(partial[0].Text)
 		}
 		if err == nil {
 			w.pinning.Lock()

@@ -101,11 +101,11 @@ func (m *markedBucket) run(req query.Request, sources ...columnar.Source) *query
 	ctx := m.t.Context()
 	req.Tenant, req.Deletions = "t", m.marks().Version()
 	for _, meta := range m.reader.Blocks("t") {
-		b, err := m.reader.Open(ctx, "t", meta.ID)
+		b, err := m.reader.OpenSource(ctx, "t", meta.ID)
 		m.must(err)
 		sources = append(sources, b)
 	}
-	r, err := executor.NewQuery(&req, m, sources).Run(ctx, 2)
+	r, err := executor.NewQuery(&req, querytest.DeletingBlocks{Blocks: m.Open, List: m.Deleted}, sources).Run(ctx, 2)
 	if err != nil || len(r.Gaps()) > 0 {
 		m.t.Fatalf("got %+v, %v; want a complete response", r, err)
 	}

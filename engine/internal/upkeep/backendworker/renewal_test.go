@@ -158,7 +158,7 @@ func TestRenewalCoversOnlyTheSameIndex(t *testing.T) {
 
 	worker := s.worker
 	s.worker = nil
-	s.must(catalog.WriteIndex(t.Context(), &s.b, "t7", s.now, nil, nil))
+	s.must(catalog.PutIndex(t.Context(), &s.b, catalog.Index{Tenant: "t7", Built: s.now, Blocks: nil}))
 	for range 6 { // the worker has not noticed yet
 		digests := map[string]string{}
 		for id, tenant := range worker.owned {

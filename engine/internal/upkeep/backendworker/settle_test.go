@@ -274,7 +274,7 @@ func TestIndexOfEarlierReleaseUnsettlesNothing(t *testing.T) {
 	for _, m := range blocks {
 		m.Settled, m.DisjointFrom, m.SharesWith = false, nil, nil
 	}
-	s.must(catalog.WriteIndex(t.Context(), s.b, "t", s.now, blocks, nil))
+	s.must(catalog.PutIndex(t.Context(), s.b, catalog.Index{Tenant: "t", Built: s.now, Blocks: blocks}))
 	if written := s.run(); written > 0 {
 		t.Errorf("got %d new blocks, want none", written)
 	}

@@ -25,7 +25,7 @@ import (
 //  4. Whatever goes wrong with a call, the job stays due, and the owner runs it in the end. If a broken call and the
 //     owner both finish the job, catalog.Visible hides one output, as after a change of the ring.
 
-// Team reaches the other workers. Not for use outside this module.
+// Team reaches the other workers.
 type Team interface {
 	// Others returns the addresses of the other healthy workers.
 	Others() []string
@@ -33,7 +33,7 @@ type Team interface {
 	Offer(ctx context.Context, addr, tenantID string, inputs []block.ID) error
 }
 
-// ErrOccupied says that a worker has no time for an offered job. Not for use outside this module.
+// ErrOccupied says that a worker has no time for an offered job.
 var ErrOccupied = errors.New("the backend worker is occupied")
 
 // An offer waits up to idleWithin for a merge loop, because a loop that has just ended a job first looks for another
@@ -52,7 +52,7 @@ type offer struct {
 }
 
 // Help runs a merge that another worker owns, and returns when the output is in the bucket. The merge stops when ctx
-// ends. Not for use outside this module.
+// ends.
 func (w *Worker) Help(ctx context.Context, tenantID string, inputs []block.ID) error {
 	if !slices.Contains(w.tenants(), tenantID) { // the name comes from the network, and would become a path
 		return errObsolete

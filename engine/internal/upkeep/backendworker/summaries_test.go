@@ -17,6 +17,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/query/summary"
 	"github.com/ringctl/ringctl/engine/internal/storage/catalog"
 	"github.com/ringctl/ringctl/engine/internal/storage/catalog/catalogtest"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
@@ -33,6 +34,10 @@ func (o *countingOpener) Open(ctx context.Context, tenantID, id string) (columna
 func (o *countingOpener) OpenWithoutFields(ctx context.Context, tenantID, id string) (columnar.Source, error) {
 	o.opened.Add(1)
 	return o.OpenSource(ctx, tenantID, id)
+}
+
+func (*countingOpener) Deleted(context.Context, string, string) (func(string) []trace.ID, error) {
+	return nil, errors.New("the test deletes no trace")
 }
 
 // uploadMinutes uploads a block with a span for each of some minutes, which count from six hours before the launch.
@@ -152,7 +157,7 @@ func TestBlockAroundAnHourKeepsItsSummary(t *testing.T) {
 
 func TestNewReaderFindsSummariesThatTheIndexLacks(t *testing.T) {
 	s := newReplicated(t)
-	err := catalog.WriteIndex(t.Context(), s.b, "t", s.now, s.reader.Blocks("t"), nil) // as earlier releases do
+	err := catalog.PutIndex(t.Context(), s.b, catalog.Index{Tenant: "t", Built: s.now, Blocks: s.reader.Blocks("t")}) // as earlier releases do
 	s.reader = s.catalog()
 	s.refresh()
 	if opened := s.count("after an upgrade"); err != nil || opened > 0 {

@@ -44,7 +44,6 @@ type Config struct {
 	// Default 1.
 	Merges int
 	// Team lets this worker give jobs to other workers while it is behind. Nil: it runs all its jobs itself.
-	// Not for use outside this module.
 	Team Team
 	// Compaction configures all tenants.
 	Compaction compactor.Config
@@ -56,13 +55,11 @@ type Config struct {
 	// Announced reports that writers use [catalog.Announcing], so that a large bucket is rarely listed.
 	Announced bool
 	// Marks holds deletions and pins, and Open opens blocks to apply them. Nil: there are none.
-	// Not for use outside this module.
 	Marks *tracemarks.Store
 	Open  func(ctx context.Context, tenantID string, id block.ID) (columnar.Source, error)
 	// OwnDirs returns the folders of this machine that may have a copy of a block. It may be nil.
 	OwnDirs func(tenantID string, id block.ID) []string
 	// BucketDisk is the file system of a local bucket, and ScratchDisk that of Dir. Nil: it has room for everything.
-	// Not for use outside this module.
 	BucketDisk, ScratchDisk *diskspace.Disk
 	// Changed makes the readers of this process poll, when blocks are removed early to free space. It may be nil.
 	Changed func(ctx context.Context)

@@ -162,7 +162,7 @@ func TestDamagedBlocksInIndex(t *testing.T) {
 		}
 		for _, m := range c.Blocks("t") {
 			n++
-			if _, err := c.Open(t.Context(), "t", m.ID); err != nil {
+			if _, err := c.OpenSource(t.Context(), "t", m.ID); err != nil {
 				errs++
 			}
 		}

@@ -309,7 +309,7 @@ func TestTheSourceKnowsItsLastGoodBackup(t *testing.T) {
 func BenchmarkNothingNew(b *testing.B) {
 	w := newWorld(b, 1000)
 	w.retention = 0
-	w.must(catalog.WriteIndex(b.Context(), w.src, "a", w.now, w.visible(w.src), nil))
+	w.must(catalog.PutIndex(b.Context(), w.src, catalog.Index{Tenant: "a", Built: w.now, Blocks: w.visible(w.src)}))
 	r := w.backUp(Options{}, "copied 1000 lost 0 missing 0")
 	manifest, _ := w.copy().find(runPrefix + r.ID + manifestSuffix)
 	var calls atomic.Int64

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/bucket"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
 	"github.com/ringctl/ringctl/engine/internal/storage/catalog"
 	"github.com/ringctl/ringctl/engine/internal/storage/catalog/catalogtest"
@@ -229,7 +230,7 @@ func (w *world) restored(id string) *catalogtest.Bucket {
 type opener struct{ bucket.Bucket }
 
 // Open implements catalogtest.Opener.
-func (o opener) Open(ctx context.Context, tenantID string, id block.ID) (*block.Block, error) {
+func (o opener) OpenSource(ctx context.Context, tenantID string, id block.ID) (columnar.Source, error) {
 	return block.Open(ctx, o.Bucket, tenantID, id, block.OpenOptions{})
 }
 

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/bucket"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/engine/internal/query/search"
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
 	"github.com/ringctl/ringctl/engine/internal/storage/catalog"
 	"github.com/ringctl/ringctl/engine/internal/storage/catalog/catalogtest"
@@ -61,7 +63,7 @@ func blocksOf(t *testing.T, b bucket.Bucket) *catalog.TenantBlocks {
 // the whole block.
 func checkTempoTraces(t *testing.T, b bucket.Bucket) {
 	t.Helper()
-	c, err := catalog.Open(b, catalog.Config{TempoDir: t.TempDir()}, slog.New(slog.DiscardHandler), nil)
+	c, err := catalog.Open(b, catalog.Config{}, slog.New(slog.DiscardHandler), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -72,7 +74,7 @@ func checkTempoTraces(t *testing.T, b bucket.Bucket) {
 	if len(blocks) != 1 {
 		t.Fatalf("%d blocks", len(blocks))
 	}
-	open, err := c.Open(t.Context(), "t", blocks[0].ID)
+	open, err := c.OpenSource(t.Context(), "t", blocks[0].ID)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -81,7 +83,7 @@ func checkTempoTraces(t *testing.T, b bucket.Bucket) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		otlp, err := open.Find(t.Context(), one.ID())
+		otlp, _, err := search.LookUp(t.Context(), []columnar.Source{open}, one.ID())
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -58,8 +58,6 @@ func (c *contacts) note(to callee, err error, at time.Time) {
 }
 
 // CheckResult holds the result of checking that exports could be stored now.
-//
-// Not for use outside this module.
 type CheckResult struct {
 	// Err is the first failure, and Public its text without the tenant.
 	Err    error
@@ -70,8 +68,6 @@ type CheckResult struct {
 
 // Check finds out whether exports of some tenants could be stored now, without storing anything. Calls must not
 // overlap.
-//
-// Not for use outside this module.
 func (d *Distributor) Check(ctx context.Context, tenantIDs []string) (r CheckResult) {
 	var placed, all []*placement
 	failed := map[string]error{} // by ring
@@ -143,15 +139,9 @@ func (d *Distributor) checkLog(ctx context.Context) error {
 	if _, err := parts.ActivePartitionForKey(0); err != nil {
 		return err
 	}
-	log, ok := d.deps.SpanLog.(interface {
-		CheckLeaders(ctx context.Context, partitions []int32) error
-	})
-	if !ok {
-		return nil
-	}
 	ctx, cancel := context.WithTimeout(ctx, d.cfg.PushTimeout)
 	defer cancel()
-	if err := log.CheckLeaders(ctx, parts.IDs(partition.Active)); err != nil {
+	if err := d.deps.SpanLog.CheckLeaders(ctx, parts.IDs(partition.Active)); err != nil {
 		return fmt.Errorf("%w: %w", errNoLeader, err)
 	}
 	return nil
@@ -208,24 +198,22 @@ func (c *contact) add(err error, began time.Time, isLate bool) {
 	c.reached.Store(0)
 }
 
-// call returns nil if a push reaches the store of a replica. No release has a code of its own for a missing tenant.
+// call returns nil if a push reaches the store of a replica. A missing tenant has no code of its own.
 func (d *Distributor) call(ctx context.Context, path Path, to *ring.Instance) error {
-	err := d.deps.Pusher.Push(ctx, path, to, "", nil, d.deps.Now())
+	err := d.deps.Pusher.Push(ctx, path, to, "", nil, d.deps.Now(), nil)
 	if err == nil || strings.HasSuffix(status.Convert(err).Message(), tenant.ErrMissing.Error()) {
 		return nil
 	}
 	return err
 }
 
-// failedChecks describes a failure in the form in which ringctl, also of earlier releases, weighs real requests.
+// failedChecks describes a failure in the form in which ringctl weighs real requests.
 func failedChecks(ringName, instance string, err error) ringapi.Outcomes {
 	return ringapi.Outcomes{Ring: ringName, Instance: instance, Total: 2, Failed: 2, Error: publicError(err), Check: true}
 }
 
 // WithChecks adds to the result of [Distributor.Failures] the replicas that two checks in a row could not reach. With
 // paths, it also adds the write paths on which the last check has failed.
-//
-// Not for use outside this module.
 func (d *Distributor) WithChecks(t *ringapi.Traffic, paths bool) *ringapi.Traffic {
 	out := *cmp.Or(t, new(ringapi.Traffic))
 	d.contacts.mu.RLock()

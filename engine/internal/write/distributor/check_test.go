@@ -11,6 +11,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/spans/tenant"
 	"github.com/ringctl/ringctl/internal/spans/trace"
@@ -22,8 +23,11 @@ type checkedStub struct {
 	checks atomic.Int64
 }
 
-func (k *checkedStub) Push(ctx context.Context, p Path, to *ring.Instance, id string, otlp []byte, at time.Time) error {
-	err := k.replicaStub.Push(ctx, p, to, id, otlp, at)
+func (k *checkedStub) Push(
+	ctx context.Context, p Path, to *ring.Instance, id string, otlp []byte, at time.Time,
+	_ *query.Placement,
+) error {
+	err := k.replicaStub.Push(ctx, p, to, id, otlp, at, nil)
 	if id != "" {
 		return err
 	}

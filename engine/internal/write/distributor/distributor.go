@@ -27,6 +27,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/ringctl/ringctl/engine/internal/node/peer"
+	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/engine/internal/support/oncelog"
 	"github.com/ringctl/ringctl/engine/internal/support/outcomes"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
@@ -57,7 +58,8 @@ type Pusher interface {
 	// Push returns when the replica has stored the spans durably. It does not use
 	// otlp afterwards. It may get several exports at once. The time of their receipt lies in the same
 	// [peer.DigestPeriod] for all replicas. Errors carry gRPC codes.
-	Push(ctx context.Context, path Path, to *ring.Instance, tenantID string, otlp []byte, received time.Time) error
+	Push(ctx context.Context, path Path, to *ring.Instance, tenantID string, otlp []byte, received time.Time,
+		by *query.Placement) error
 	// Local reports whether the replica runs in this process, so that a push needs
 	// no copy of the spans.
 	Local(to *ring.Instance) bool

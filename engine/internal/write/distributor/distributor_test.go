@@ -19,6 +19,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/spans/tenant"
@@ -43,7 +44,10 @@ type replicaStub struct {
 	local string
 }
 
-func (k *replicaStub) Push(_ context.Context, _ Path, to *ring.Instance, _ string, otlp []byte, _ time.Time) error {
+func (k *replicaStub) Push(
+	_ context.Context, _ Path, to *ring.Instance, _ string, otlp []byte, _ time.Time,
+	_ *query.Placement,
+) error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if err := k.down[to.ID]; err != nil {

@@ -15,21 +15,14 @@ import (
 // SpanLog writes spans to Kafka. It returns when they are replicated.
 type SpanLog interface {
 	Write(ctx context.Context, tenantID string, records []spanlog.Record) error
+	// RecordLimit returns the size of the largest value that the log accepts now.
+	RecordLimit() int
+	// CheckLeaders returns an error if one of the partitions has no leader.
+	CheckLeaders(ctx context.Context, partitions []int32) error
 }
-
-// maxRecord bounds the value of a record for a log that names no limit. Tempo uses the same one.
-const maxRecord = 15_983_616
 
 // traceFraming bounds what a record adds to the spans of a trace.
 const traceFraming = 32
-
-// recordLimit returns the size of the largest value that the log accepts now.
-func (d *Distributor) recordLimit() int {
-	if log, ok := d.deps.SpanLog.(interface{ RecordLimit() int }); ok {
-		return log.RecordLimit()
-	}
-	return maxRecord
-}
 
 var encoders = sync.Pool{New: func() any { return new(spanlog.Encoder) }}
 
@@ -43,12 +36,12 @@ func (d *Distributor) storeInLog(ctx context.Context, tenantID string, l tenant.
 		parts = parts.ShuffleShard(tenantID, l.Ingestion.TenantShardSize)
 	}
 	for {
-		limit := d.recordLimit()
+		limit := d.deps.SpanLog.RecordLimit()
 		records, tooLarge, err := encodeRecords(tenantID, parts, b, limit)
 		if err == nil {
 			err = d.deps.SpanLog.Write(ctx, tenantID, records)
 		}
-		if errors.Is(err, spanlog.ErrTooLarge) && d.recordLimit() < limit {
+		if errors.Is(err, spanlog.ErrTooLarge) && d.deps.SpanLog.RecordLimit() < limit {
 			continue // the log has learned the limit of its topic
 		}
 		if err == nil && tooLarge > 0 {

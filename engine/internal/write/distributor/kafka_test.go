@@ -58,6 +58,9 @@ func defaultTopic(t *testing.T, maxRecord int, hidden bool) *spanlog.Client {
 	return log
 }
 
+// maxRecord is the default limit of a record, as in Tempo.
+const maxRecord = 15_983_616
+
 // TestRecordsFitKafka sends, at once, traces larger than a record, each with one span that fits no record.
 func TestRecordsFitKafka(t *testing.T) {
 	const senders, spans = 6, 150

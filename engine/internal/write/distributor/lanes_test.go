@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/node/peer"
+	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/internal/support/clock"
@@ -101,6 +102,7 @@ func isRefused(id trace.ID) bool { return id[0] < 32 }
 
 func (k *pickyReplicas) Push(
 	ctx context.Context, _ Path, _ *ring.Instance, tenantID string, otlp []byte, received time.Time,
+	_ *query.Placement,
 ) error {
 	var b trace.Batch
 	if err := cmp.Or(clock.Sleep(ctx, 4*time.Millisecond), b.Reset(otlp)); err != nil {

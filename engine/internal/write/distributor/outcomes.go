@@ -21,7 +21,7 @@ type callee struct{ ring, id string }
 
 // push stores spans on a replica and records the outcome. A replica that refuses them for a limit has not failed.
 func (d *Distributor) push(ctx context.Context, p *placement, to *ring.Instance, tenantID string, otlp []byte) error {
-	err := d.deps.Pusher.Push(peer.PlacedBy(ctx, p.settings), p.path, to, tenantID, otlp, p.received)
+	err := d.deps.Pusher.Push(ctx, p.path, to, tenantID, otlp, p.received, p.settings)
 	if code := status.Code(err); code != codes.ResourceExhausted && code != codes.Canceled &&
 		peer.RefusedTraces(err) == nil {
 		d.outcomes.Record(callee{p.ring, to.ID}, err, d.deps.Now)

@@ -15,6 +15,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/ringctl/ringctl/engine/internal/node/peer"
+	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/spans/tenant"
 	"github.com/ringctl/ringctl/internal/spans/trace"
@@ -26,7 +27,10 @@ type strictReplicas struct {
 	refuses map[string]map[trace.ID]peer.Reason // by replica
 }
 
-func (s *strictReplicas) Push(ctx context.Context, path Path, to *ring.Instance, tenantID string, otlp []byte, received time.Time) error {
+func (s *strictReplicas) Push(
+	ctx context.Context, path Path, to *ring.Instance, tenantID string, otlp []byte, received time.Time,
+	_ *query.Placement,
+) error {
 	var b trace.Batch
 	if err := b.Reset(otlp); err != nil {
 		return err
@@ -39,7 +43,7 @@ func (s *strictReplicas) Push(ctx context.Context, path Path, to *ring.Instance,
 		}
 		return why == ""
 	})
-	if err := s.replicaStub.Push(ctx, path, to, tenantID, kept, received); err != nil {
+	if err := s.replicaStub.Push(ctx, path, to, tenantID, kept, received, nil); err != nil {
 		return err
 	}
 	if len(over) > 0 { // as it comes from another node

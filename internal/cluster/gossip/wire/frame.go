@@ -96,12 +96,10 @@ func compound(parts [][]byte) []byte {
 	return out
 }
 
-// UserPartOverhead is the bytes that [UserPacket] adds to each message. Not for use outside this module.
+// UserPartOverhead is the bytes that [UserPacket] adds to each message.
 const UserPartOverhead = 3
 
 // UserPacket returns a packet of memberlist with at most 255 user messages, each of less than 64 KiB.
-//
-// Not for use outside this module.
 func UserPacket(msgs [][]byte) []byte {
 	parts := make([][]byte, len(msgs))
 	for i, msg := range msgs {

@@ -103,9 +103,9 @@ type InspectResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Held  []byte                 `protobuf:"bytes,1,opt,name=held,proto3" json:"held,omitempty"` // those of trace_ids that its memory or one of its files may have
 	Loss  *Loss                  `protobuf:"bytes,2,opt,name=loss,proto3" json:"loss,omitempty"` // missing if there is none
-	// Pairs of a start and an end in Unix nanoseconds, which cover the spans of the tenant. Earlier releases set neither.
+	// Pairs of a start and an end in Unix nanoseconds, which cover the spans of the tenant.
 	Times         []int64 `protobuf:"varint,3,rep,packed,name=times,proto3" json:"times,omitempty"`
-	TimesListed   bool    `protobuf:"varint,4,opt,name=times_listed,json=timesListed,proto3" json:"times_listed,omitempty"`
+	TimesListed   bool    `protobuf:"varint,4,opt,name=times_listed,json=timesListed,proto3" json:"times_listed,omitempty"` // as list_times, see peer/release.go
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }

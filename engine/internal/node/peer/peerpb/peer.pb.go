@@ -4,8 +4,8 @@
 // 	protoc        v7.35.1
 // source: peer.proto
 
-// The calls between tempod nodes. During a rolling upgrade both sides may be of different releases: fields are only ever
-// added, and every request carries a version, so that a node refuses what it would evaluate wrongly.
+// The calls between tempod nodes. During a rolling upgrade one side may run the previous release, so every request
+// carries a version, and a node refuses what it would evaluate wrongly.
 
 package peerpb
 
@@ -159,7 +159,6 @@ func (x *PushRequest) GetPlacement() *Placement {
 }
 
 // Placement has the settings by which the sender has found the replicas, apart from the ring; see query.Placement.
-// Earlier releases send none.
 type Placement struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Process       string                 `protobuf:"bytes,1,opt,name=process,proto3" json:"process,omitempty"`
@@ -291,10 +290,9 @@ type QueryRequest struct {
 	WholeTraces    bool                  `protobuf:"varint,12,opt,name=whole_traces,json=wholeTraces,proto3" json:"whole_traces,omitempty"`
 	Confirm        bool                  `protobuf:"varint,13,opt,name=confirm,proto3" json:"confirm,omitempty"`                   // evaluate only if the replica has every acknowledged span
 	View           uint64                `protobuf:"fixed64,14,opt,name=view,proto3" json:"view,omitempty"`                        // a hash of the ring as the caller knows it, 0 for unknown
-	Deletions      string                `protobuf:"bytes,15,opt,name=deletions,proto3" json:"deletions,omitempty"`                // identifies the deletions of the tenant that the caller knows; needs version 2
+	Deletions      string                `protobuf:"bytes,15,opt,name=deletions,proto3" json:"deletions,omitempty"`                // identifies the deletions of the tenant that the caller knows
 	ViewTime       int64                 `protobuf:"varint,16,opt,name=view_time,json=viewTime,proto3" json:"view_time,omitempty"` // the last change of a partition's state that the caller knows, in Unix seconds; 0 for unknown
 	Split          *Split                `protobuf:"bytes,17,opt,name=split,proto3" json:"split,omitempty"`
-	Waits          uint32                `protobuf:"varint,18,opt,name=waits,proto3" json:"waits,omitempty"`                                                                            // query.Waits
 	MaxTraceBytes  int64                 `protobuf:"varint,19,opt,name=max_trace_bytes,json=maxTraceBytes,proto3" json:"max_trace_bytes,omitempty"`                                     // with trace_id: a larger trace may be cut, with a gap; 0 for no limit
 	Inputs         map[string]*BlockList `protobuf:"bytes,20,rep,name=inputs,proto3" json:"inputs,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"` // query.Request.Inputs
 	OwnBlocks      []string              `protobuf:"bytes,21,rep,name=own_blocks,json=ownBlocks,proto3" json:"own_blocks,omitempty"`                                                    // to evaluate too, if the replica has them on its disk
@@ -473,13 +471,6 @@ func (x *QueryRequest) GetSplit() *Split {
 		return x.Split
 	}
 	return nil
-}
-
-func (x *QueryRequest) GetWaits() uint32 {
-	if x != nil {
-		return x.Waits
-	}
-	return 0
 }
 
 func (x *QueryRequest) GetMaxTraceBytes() int64 {
@@ -935,7 +926,7 @@ func (x *Split) GetParts() []byte {
 	return nil
 }
 
-// SplitReport answers a Split. A release that does not know Split sends none, and evaluates all that it has.
+// SplitReport answers a Split.
 type SplitReport struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Strays        []byte                 `protobuf:"bytes,1,opt,name=strays,proto3" json:"strays,omitempty"`
@@ -1076,7 +1067,7 @@ type SearchQuery struct {
 	RecentBlockTokens *TokenRanges           `protobuf:"bytes,8,opt,name=recent_block_tokens,json=recentBlockTokens,proto3" json:"recent_block_tokens,omitempty"`
 	SkipServices      bool                   `protobuf:"varint,9,opt,name=skip_services,json=skipServices,proto3" json:"skip_services,omitempty"`
 	SpanKeys          bool                   `protobuf:"varint,10,opt,name=span_keys,json=spanKeys,proto3" json:"span_keys,omitempty"`
-	Order             string                 `protobuf:"bytes,11,opt,name=order,proto3" json:"order,omitempty"` // needs version 2
+	Order             string                 `protobuf:"bytes,11,opt,name=order,proto3" json:"order,omitempty"`
 	After             *Position              `protobuf:"bytes,12,opt,name=after,proto3" json:"after,omitempty"`
 	unknownFields     protoimpl.UnknownFields
 	sizeCache         protoimpl.SizeCache
@@ -2015,7 +2006,7 @@ func (x *QueryResponse) GetLocated() *Located {
 	return nil
 }
 
-// Gap adds to a text in "missing" or "partial". Older nodes send and read only the texts.
+// Gap adds to a text in "missing" or "partial".
 type Gap struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Code          uint32                 `protobuf:"varint,1,opt,name=code,proto3" json:"code,omitempty"` // gap.Code
@@ -3297,7 +3288,7 @@ const file_peer_proto_rawDesc = "" +
 	"\n" +
 	"shard_size\x18\x04 \x01(\x03R\tshardSize\x12\x1a\n" +
 	"\breceives\x18\x05 \x01(\bR\breceives\"\x0e\n" +
-	"\fPushResponse\"\x9f\t\n" +
+	"\fPushResponse\"\x8f\t\n" +
 	"\fQueryRequest\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12)\n" +
 	"\x04role\x18\x02 \x01(\x0e2\x15.ringctl.peer.v1.RoleR\x04role\x12\x16\n" +
@@ -3317,8 +3308,7 @@ const file_peer_proto_rawDesc = "" +
 	"\x04view\x18\x0e \x01(\x06R\x04view\x12\x1c\n" +
 	"\tdeletions\x18\x0f \x01(\tR\tdeletions\x12\x1b\n" +
 	"\tview_time\x18\x10 \x01(\x03R\bviewTime\x12,\n" +
-	"\x05split\x18\x11 \x01(\v2\x16.ringctl.peer.v1.SplitR\x05split\x12\x14\n" +
-	"\x05waits\x18\x12 \x01(\rR\x05waits\x12&\n" +
+	"\x05split\x18\x11 \x01(\v2\x16.ringctl.peer.v1.SplitR\x05split\x12&\n" +
 	"\x0fmax_trace_bytes\x18\x13 \x01(\x03R\rmaxTraceBytes\x12A\n" +
 	"\x06inputs\x18\x14 \x03(\v2).ringctl.peer.v1.QueryRequest.InputsEntryR\x06inputs\x12\x1d\n" +
 	"\n" +
@@ -3334,7 +3324,7 @@ const file_peer_proto_rawDesc = "" +
 	"\vInputsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x120\n" +
 	"\x05value\x18\x02 \x01(\v2\x1a.ringctl.peer.v1.BlockListR\x05value:\x028\x01B\a\n" +
-	"\x05query\"\x84\x01\n" +
+	"\x05queryJ\x04\b\x12\x10\x13\"\x84\x01\n" +
 	"\tLateCheck\x12*\n" +
 	"\x04held\x18\x01 \x01(\v2\x16.ringctl.peer.v1.TimesR\x04held\x12\x16\n" +
 	"\x06blocks\x18\x02 \x03(\tR\x06blocks\x123\n" +

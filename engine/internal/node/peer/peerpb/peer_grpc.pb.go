@@ -4,8 +4,8 @@
 // - protoc             v7.35.1
 // source: peer.proto
 
-// The calls between tempod nodes. During a rolling upgrade both sides may be of different releases: fields are only ever
-// added, and every request carries a version, so that a node refuses what it would evaluate wrongly.
+// The calls between tempod nodes. During a rolling upgrade one side may run the previous release, so every request
+// carries a version, and a node refuses what it would evaluate wrongly.
 
 package peerpb
 

@@ -30,7 +30,7 @@ type DigestRequest struct {
 	Replica          string                 `protobuf:"bytes,2,opt,name=replica,proto3" json:"replica,omitempty"`                       // id of the caller
 	Since            int64                  `protobuf:"varint,3,opt,name=since,proto3" json:"since,omitempty"`                          // only cells that changed later
 	Owners           uint64                 `protobuf:"fixed64,4,opt,name=owners,proto3" json:"owners,omitempty"`                       // a hash of what the caller knows of the owners of tokens
-	ByContent        bool                   `protobuf:"varint,5,opt,name=by_content,json=byContent,proto3" json:"by_content,omitempty"` // the caller prefers keys that cover the content of spans to those of IDs and kind
+	ByContent        bool                   `protobuf:"varint,5,opt,name=by_content,json=byContent,proto3" json:"by_content,omitempty"` // always set, see peer/release.go
 	Shards           uint64                 `protobuf:"fixed64,6,opt,name=shards,proto3" json:"shards,omitempty"`                       // a hash of the sizes of shards, which must be equal too for digests to compare; 0 for unknown
 	BlocksOf         string                 `protobuf:"bytes,7,opt,name=blocks_of,json=blocksOf,proto3" json:"blocks_of,omitempty"`     // a tenant, see DigestResponse.blocks
 	Placement        *Placement             `protobuf:"bytes,8,opt,name=placement,proto3" json:"placement,omitempty"`                   // with the factor and zone awareness, which must be equal too
@@ -137,12 +137,11 @@ type DigestResponse struct {
 	Now   int64                  `protobuf:"varint,1,opt,name=now,proto3" json:"now,omitempty"`
 	From  int64                  `protobuf:"varint,2,opt,name=from,proto3" json:"from,omitempty"` // digests are complete from here on; when that is after since, all tenants come, without cells.
 	// Replicas that know different owners cannot compare digests; from is now then.
-	Owners     uint64          `protobuf:"fixed64,4,opt,name=owners,proto3" json:"owners,omitempty"` // as in the request, of the replica that answers
-	Tenants    []*TenantDigest `protobuf:"bytes,3,rep,name=tenants,proto3" json:"tenants,omitempty"`
-	Complete   int64           `protobuf:"varint,5,opt,name=complete,proto3" json:"complete,omitempty"`                       // the replica has kept every span that it accepted since then; it may have lost earlier ones with a disk
-	ByContent  bool            `protobuf:"varint,6,opt,name=by_content,json=byContent,proto3" json:"by_content,omitempty"`    // the sums are of such keys
-	Started    int64           `protobuf:"varint,7,opt,name=started,proto3" json:"started,omitempty"`                         // when this process began its digests; 0 from a build that does not tell
-	KnowsWaits bool            `protobuf:"varint,8,opt,name=knows_waits,json=knowsWaits,proto3" json:"knows_waits,omitempty"` // the replica reads KeysResponse.waited
+	Owners    uint64          `protobuf:"fixed64,4,opt,name=owners,proto3" json:"owners,omitempty"` // as in the request, of the replica that answers
+	Tenants   []*TenantDigest `protobuf:"bytes,3,rep,name=tenants,proto3" json:"tenants,omitempty"`
+	Complete  int64           `protobuf:"varint,5,opt,name=complete,proto3" json:"complete,omitempty"`                    // the replica has kept every span that it accepted since then; it may have lost earlier ones with a disk
+	ByContent bool            `protobuf:"varint,6,opt,name=by_content,json=byContent,proto3" json:"by_content,omitempty"` // as in the request
+	Started   int64           `protobuf:"varint,7,opt,name=started,proto3" json:"started,omitempty"`                      // when this process began its digests
 	// The blocks of the tenant blocks_of whose spans were all counted before since, and are still offered for copying.
 	Blocks    []string   `protobuf:"bytes,9,rep,name=blocks,proto3" json:"blocks,omitempty"`
 	Placement *Placement `protobuf:"bytes,10,opt,name=placement,proto3" json:"placement,omitempty"` // as in the request
@@ -155,7 +154,7 @@ type DigestResponse struct {
 	CompleteAge int64 `protobuf:"varint,14,opt,name=complete_age,json=completeAge,proto3" json:"complete_age,omitempty"`
 	// So long ago, a distributor pushed spans by another shard size than the replica knows; 0 for never.
 	MisplacedAge  int64 `protobuf:"varint,15,opt,name=misplaced_age,json=misplacedAge,proto3" json:"misplaced_age,omitempty"`
-	Surveys       bool  `protobuf:"varint,16,opt,name=surveys,proto3" json:"surveys,omitempty"` // the replica serves Surveyor
+	Surveys       bool  `protobuf:"varint,16,opt,name=surveys,proto3" json:"surveys,omitempty"` // always set, see peer/release.go
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -237,13 +236,6 @@ func (x *DigestResponse) GetStarted() int64 {
 		return x.Started
 	}
 	return 0
-}
-
-func (x *DigestResponse) GetKnowsWaits() bool {
-	if x != nil {
-		return x.KnowsWaits
-	}
-	return false
 }
 
 func (x *DigestResponse) GetBlocks() []string {
@@ -467,9 +459,8 @@ type KeysResponse struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Keys          []uint64               `protobuf:"fixed64,1,rep,packed,name=keys,proto3" json:"keys,omitempty"`
 	Parts         uint64                 `protobuf:"varint,2,opt,name=parts,proto3" json:"parts,omitempty"`                          // when more than asked for: there are too many keys, ask again with this number
-	ByContent     bool                   `protobuf:"varint,3,opt,name=by_content,json=byContent,proto3" json:"by_content,omitempty"` // the keys cover the content of spans
-	Waited        int64                  `protobuf:"varint,4,opt,name=waited,proto3" json:"waited,omitempty"`                        // when spans of the tenant were last kept out of a block for longer than usual; 0 for never
-	Times         *Times                 `protobuf:"bytes,5,opt,name=times,proto3" json:"times,omitempty"`                           // the listed spans start within these times, by their own timestamps; absent for unknown
+	ByContent     bool                   `protobuf:"varint,3,opt,name=by_content,json=byContent,proto3" json:"by_content,omitempty"` // as in DigestRequest
+	Times         *Times                 `protobuf:"bytes,5,opt,name=times,proto3" json:"times,omitempty"`                           // the listed spans start within these times, by their own timestamps; absent without keys
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -525,13 +516,6 @@ func (x *KeysResponse) GetByContent() bool {
 	return false
 }
 
-func (x *KeysResponse) GetWaited() int64 {
-	if x != nil {
-		return x.Waited
-	}
-	return 0
-}
-
 func (x *KeysResponse) GetTimes() *Times {
 	if x != nil {
 		return x.Times
@@ -545,7 +529,7 @@ type SpansRequest struct {
 	Tenant        string                 `protobuf:"bytes,2,opt,name=tenant,proto3" json:"tenant,omitempty"`
 	Since         int64                  `protobuf:"varint,3,opt,name=since,proto3" json:"since,omitempty"`
 	Keys          []uint64               `protobuf:"fixed64,4,rep,packed,name=keys,proto3" json:"keys,omitempty"`
-	ByContent     bool                   `protobuf:"varint,5,opt,name=by_content,json=byContent,proto3" json:"by_content,omitempty"` // as in the KeysResponse
+	ByContent     bool                   `protobuf:"varint,5,opt,name=by_content,json=byContent,proto3" json:"by_content,omitempty"` // as in DigestRequest
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -675,7 +659,7 @@ const file_replica_proto_rawDesc = "" +
 	"\x06shards\x18\x06 \x01(\x06R\x06shards\x12\x1b\n" +
 	"\tblocks_of\x18\a \x01(\tR\bblocksOf\x128\n" +
 	"\tplacement\x18\b \x01(\v2\x1a.ringctl.peer.v1.PlacementR\tplacement\x12,\n" +
-	"\x12wants_complete_age\x18\t \x01(\bR\x10wantsCompleteAge\"\x85\x04\n" +
+	"\x12wants_complete_age\x18\t \x01(\bR\x10wantsCompleteAge\"\xea\x03\n" +
 	"\x0eDigestResponse\x12\x10\n" +
 	"\x03now\x18\x01 \x01(\x03R\x03now\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\x03R\x04from\x12\x16\n" +
@@ -684,9 +668,7 @@ const file_replica_proto_rawDesc = "" +
 	"\bcomplete\x18\x05 \x01(\x03R\bcomplete\x12\x1d\n" +
 	"\n" +
 	"by_content\x18\x06 \x01(\bR\tbyContent\x12\x18\n" +
-	"\astarted\x18\a \x01(\x03R\astarted\x12\x1f\n" +
-	"\vknows_waits\x18\b \x01(\bR\n" +
-	"knowsWaits\x12\x16\n" +
+	"\astarted\x18\a \x01(\x03R\astarted\x12\x16\n" +
 	"\x06blocks\x18\t \x03(\tR\x06blocks\x128\n" +
 	"\tplacement\x18\n" +
 	" \x01(\v2\x1a.ringctl.peer.v1.PlacementR\tplacement\x12\x16\n" +
@@ -696,7 +678,7 @@ const file_replica_proto_rawDesc = "" +
 	"\bthin_for\x18\r \x01(\x03R\athinFor\x12!\n" +
 	"\fcomplete_age\x18\x0e \x01(\x03R\vcompleteAge\x12#\n" +
 	"\rmisplaced_age\x18\x0f \x01(\x03R\fmisplacedAge\x12\x18\n" +
-	"\asurveys\x18\x10 \x01(\bR\asurveys\"f\n" +
+	"\asurveys\x18\x10 \x01(\bR\asurveysJ\x04\b\b\x10\t\"f\n" +
 	"\fTenantDigest\x12\x16\n" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12\x16\n" +
 	"\x06period\x18\x02 \x03(\x03R\x06period\x12\x14\n" +
@@ -710,14 +692,13 @@ const file_replica_proto_rawDesc = "" +
 	"\x04part\x18\x05 \x01(\x04R\x04part\x12\x14\n" +
 	"\x05parts\x18\x06 \x01(\x04R\x05parts\x12\x1d\n" +
 	"\n" +
-	"by_content\x18\a \x01(\bR\tbyContent\"\x9d\x01\n" +
+	"by_content\x18\a \x01(\bR\tbyContent\"\x8b\x01\n" +
 	"\fKeysResponse\x12\x12\n" +
 	"\x04keys\x18\x01 \x03(\x06R\x04keys\x12\x14\n" +
 	"\x05parts\x18\x02 \x01(\x04R\x05parts\x12\x1d\n" +
 	"\n" +
-	"by_content\x18\x03 \x01(\bR\tbyContent\x12\x16\n" +
-	"\x06waited\x18\x04 \x01(\x03R\x06waited\x12,\n" +
-	"\x05times\x18\x05 \x01(\v2\x16.ringctl.peer.v1.TimesR\x05times\"\x9a\x01\n" +
+	"by_content\x18\x03 \x01(\bR\tbyContent\x12,\n" +
+	"\x05times\x18\x05 \x01(\v2\x16.ringctl.peer.v1.TimesR\x05timesJ\x04\b\x04\x10\x05\"\x9a\x01\n" +
 	"\fSpansRequest\x12)\n" +
 	"\x04role\x18\x01 \x01(\x0e2\x15.ringctl.peer.v1.RoleR\x04role\x12\x16\n" +
 	"\x06tenant\x18\x02 \x01(\tR\x06tenant\x12\x14\n" +

@@ -30,7 +30,7 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// Surveyor is served by every replica that sets DigestResponse.surveys.
+// Surveyor is served by every replica.
 type SurveyorClient interface {
 	// Survey makes the replica a coordinator: it collects the sums of all replicas, and says which differ from the caller.
 	Survey(ctx context.Context, in *SurveyRequest, opts ...grpc.CallOption) (*SurveyResponse, error)
@@ -70,7 +70,7 @@ func (c *surveyorClient) Sums(ctx context.Context, in *SumsRequest, opts ...grpc
 // All implementations must embed UnimplementedSurveyorServer
 // for forward compatibility.
 //
-// Surveyor is served by every replica that sets DigestResponse.surveys.
+// Surveyor is served by every replica.
 type SurveyorServer interface {
 	// Survey makes the replica a coordinator: it collects the sums of all replicas, and says which differ from the caller.
 	Survey(context.Context, *SurveyRequest) (*SurveyResponse, error)

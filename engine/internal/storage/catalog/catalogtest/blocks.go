@@ -16,6 +16,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/ringctl/ringctl/engine/internal/bucket"
+	"github.com/ringctl/ringctl/engine/internal/columnar"
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
 	"github.com/ringctl/ringctl/engine/internal/storage/recent"
 	"github.com/ringctl/ringctl/internal/spans/trace"
@@ -80,7 +81,7 @@ func TraceID(n int) (id trace.ID) {
 
 // Opener opens blocks, like a catalog.
 type Opener interface {
-	Open(ctx context.Context, tenantID string, id block.ID) (*block.Block, error)
+	OpenSource(ctx context.Context, tenantID string, id block.ID) (columnar.Source, error)
 }
 
 // Read returns the numbers of all spans of some traces in blocks, sorted and with
@@ -88,9 +89,13 @@ type Opener interface {
 func Read(ctx context.Context, o Opener, tenantID string, blocks []*block.Meta, traces []int) ([]int, error) {
 	var out []int
 	for _, m := range blocks {
-		b, err := o.Open(ctx, tenantID, m.ID)
+		source, err := o.OpenSource(ctx, tenantID, m.ID)
 		if err != nil {
 			return nil, err
+		}
+		b, ok := source.(*block.Block)
+		if !ok {
+			return nil, fmt.Errorf("block %s was not written by tempod", m.ID)
 		}
 		for _, n := range traces {
 			otlp, err := b.Find(ctx, TraceID(n))
