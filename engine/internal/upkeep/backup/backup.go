@@ -23,7 +23,6 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/engine/internal/storage/sharedbucket"
 	"github.com/ringctl/ringctl/engine/internal/upkeep/compactor"
-	"github.com/ringctl/ringctl/engine/internal/upkeep/elsewhere"
 	"github.com/ringctl/ringctl/engine/internal/upkeep/retention"
 )
 
@@ -225,22 +224,6 @@ func (s Source) continuesIn(ctx context.Context, b bucket.Bucket) (bool, error) 
 	l, err := list(ctx, b, bucket.ClusterIDPrefix)
 	isNamed := func(id string) bool { return l.has(bucket.ClusterIDPrefix+id) || l.has(restoredPrefix+id) }
 	return slices.ContainsFunc(s.IDs, isNamed), err
-}
-
-func (r *run) sharesData(ctx context.Context) (bool, error) {
-	current, _, err := visibleBlocks(ctx, r.src)
-	if err != nil || slices.ContainsFunc(current, func(e *entry) bool { return r.saved[e.blockKey] != nil }) {
-		return true, err
-	}
-	finder := elsewhere.Finder{Bucket: r.src}
-	for _, e := range r.prev.Blocks {
-		rest, err := finder.Find(ctx, r.b, e.meta(), elsewhere.Others{Kept: soundNear(e, current)})
-		if !isDamage(err) && (err != nil || rest.Some) {
-			return true, err
-		}
-	}
-	marks, err := list(ctx, r.src, marksPrefix)
-	return slices.ContainsFunc(r.prev.State, func(f file) bool { return marks.has(f.Name) }), err
 }
 
 // finish writes the manifest, if the copy has all that it names.

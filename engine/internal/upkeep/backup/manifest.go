@@ -226,35 +226,6 @@ func (c *Copy) Read(ctx context.Context, id string) (*Manifest, error) {
 	return nil, fmt.Errorf("there is no backup %q; tempod backup list shows the IDs", id)
 }
 
-// describeMirror returns what a tempod finds in a copy without manifests: the mirror that earlier releases kept, or
-// the part that a first run has copied.
-func (c *Copy) describeMirror(ctx context.Context) (*Manifest, error) {
-	var last lastRun
-	if err := readJSON(ctx, c.b, lastRunName, &last); err != nil && !isDamage(err) {
-		return nil, err
-	}
-	m := &Manifest{Version: version, ID: mirrorID, Began: last.Began, Missing: last.missing()}
-	blocks, _, err := visibleBlocks(ctx, c.b)
-	if err != nil {
-		return nil, err
-	}
-	isMirror, proofs := c.has(lastRunName), c.proofs()
-	blocks = slices.DeleteFunc(blocks, func(e *entry) bool { return !isMirror && !proofs.has(e.blockKey) })
-	for _, e := range blocks {
-		e.Objects, _, err = c.objectsOf(ctx, e.blockKey)
-		if err != nil {
-			return nil, err
-		}
-	}
-	for _, o := range c.listing {
-		if isMirror && isState(o.Name) && !isMark(o.Name, "deletion") {
-			m.State = append(m.State, file{objectSum: objectSum{Name: o.Name, Bytes: o.Size}, Stored: o.Name})
-		}
-	}
-	m.Blocks = blocks
-	return m, nil
-}
-
 // visibleBlocks returns the blocks that queries read, and by tenant the complete blocks that they do not read.
 func visibleBlocks(ctx context.Context, b bucket.Bucket) (blocks []*entry, hidden map[string][]*block.Meta, _ error) {
 	held, err := catalog.NewScanner(b).Scan(ctx, "")

@@ -10,9 +10,6 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
-	"github.com/ringctl/ringctl/engine/internal/upkeep/compactor"
-	"github.com/ringctl/ringctl/engine/internal/upkeep/elsewhere"
-	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // Rule selects the backups that pruning keeps. The latest one always stays.
@@ -161,44 +158,6 @@ func (p *pruning) planRuns() {
 	for _, name := range ended {
 		p.remove(name, Interrupted)
 	}
-}
-
-// released returns the blocks that the latest backup does not need. If an earlier release has made that backup, each
-// release needs its proof now. A block without one stays, and the next backup takes over its spans.
-func (p *pruning) released(ctx context.Context) (map[blockKey]bool, error) {
-	released, deleted := map[blockKey]bool{}, deletions{}
-	if !p.latest.Proven {
-		if _, err := deleted.add(ctx, p.b); err != nil {
-			return nil, err
-		}
-	}
-	for _, k := range p.latest.Released {
-		if meta := k.folder() + block.MetaName; p.latest.Proven || p.needed[meta] || !p.has(meta) {
-			released[k] = true
-			continue
-		}
-		isNeedless, err := p.isNeedless(ctx, k, deleted[k.Tenant])
-		if err != nil && !isDamage(err) {
-			return nil, err
-		}
-		released[k] = isNeedless
-	}
-	return released, nil
-}
-
-// isNeedless reports whether a block has expired, or each of its spans is deleted or in the latest backup.
-func (p *pruning) isNeedless(ctx context.Context, k blockKey, deleted []trace.ID) (bool, error) {
-	m, err := block.ReadMeta(ctx, p.b, k.Tenant, k.ID)
-	if err != nil {
-		return false, err
-	}
-	e := newEntry(m)
-	if e.isExpired(p.latest.Began, compactor.Config{Retention: p.latest.Retention[k.Tenant]}) {
-		return true, nil
-	}
-	finder := elsewhere.Finder{Bucket: p.b}
-	rest, err := finder.Find(ctx, p.b, m, elsewhere.Others{Kept: soundNear(e, p.latest.Blocks), Deleted: deleted})
-	return err == nil && rest.All, err
 }
 
 func (p *pruning) planBlocks(ctx context.Context) error {

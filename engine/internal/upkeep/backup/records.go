@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/engine/internal/query/summary"
@@ -50,21 +49,6 @@ func (o objectSum) check(name string, got objectSum) error {
 		return fmt.Errorf("%s: %w", name, errDiffers)
 	}
 	return nil
-}
-
-// lastRun describes the mirror that earlier releases kept.
-type lastRun struct {
-	Version  int       `json:"version"`
-	Began    time.Time `json:"began"`
-	Finished bool      `json:"finished"`
-	Missing  []string  `json:"missing,omitempty"`
-}
-
-func (l lastRun) missing() []string {
-	if l.Finished {
-		return l.Missing
-	}
-	return []string{"any part of the data, because the backup is unfinished"}
 }
 
 func recordName(k blockKey) string { return recordPrefix + k.Tenant + "/" + k.ID }

@@ -1,0 +1,156 @@
+package querier
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/ringctl/ringctl/engine/internal/node/peer"
+	"github.com/ringctl/ringctl/engine/internal/query"
+	"github.com/ringctl/ringctl/engine/internal/support/gap"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
+)
+
+func (r *placed) planIngesters(
+	p *Plan, q *query.Request, excluded Excluded, now time.Time,
+) (covered func(Excluded) bool) {
+	all := r.at.Ingesters
+	if len(all.Instances()) == 0 || r.local(p, peer.RoleIngester, all, q) {
+		return alwaysCovered
+	}
+	replica := Replica{Role: peer.RoleIngester, ReadsRecentBlocks: true, View: all.OwnersHash()}
+	replica.Placement = r.settings(peer.RoleIngester)
+	if r.at.InPartitions { // live-stores count the recent blocks; ingesters may hold spans from before
+		replica.ReadsRecentBlocks, replica.RecentBlockTokens = countsSpans(q), []ring.TokenRange{}
+		replica.Former = true
+	}
+	if q.CountOnce() {
+		r.divideTokens(p, q, replica, excluded, now)
+		return alwaysCovered
+	}
+	all = all.Undrained()
+	needed, err := all.ReplicationSetForOperation(ring.Read, now)
+	if err != nil {
+		p.addUnreachable(r.needs(peer.RoleIngester),
+			gap.New(gap.Unreachable, "recent spans of ring ingester: %v; see: ringctl status", err))
+	}
+	healthy, err := all.AllHealthy(ring.Read, now)
+	if err != nil {
+		return alwaysCovered // none is healthy: reported above
+	}
+	for _, i := range healthy.Instances {
+		p.Replicas = append(p.Replicas, replica.at(i))
+	}
+	for _, i := range all.Instances() {
+		if !i.IsHealthy(ring.Read, all.Config().HeartbeatTimeout, now) {
+			p.absent = append(p.absent, i.ID)
+		}
+	}
+	if r.needs(peer.RoleIngester) {
+		p.Unhealthy = append(p.Unhealthy, p.absent...)
+	}
+	return func(x Excluded) bool { return tolerates(needed, x) }
+}
+
+// local adds the spans of this process's replica if no other process is in the ring.
+func (r *placed) local(p *Plan, role peer.Role, members *ring.Ring, q *query.Request) bool {
+	if slices.ContainsFunc(members.Instances(), func(i ring.Instance) bool { return i.Addr != r.Addr }) {
+		return false
+	}
+	if healthy, _ := members.AllHealthy(ring.Reporting, r.Now()); len(healthy.Instances) > 1 { // they share this address
+		return false
+	}
+	sources, ok := r.Sources(role, q)
+	p.Local = append(p.Local, sources...)
+	return ok
+}
+
+// tolerates reports whether a read of all tokens is complete without the excluded ingesters.
+func tolerates(needed ring.ReplicationSet, excluded Excluded) bool {
+	errs, zones := 0, map[string]bool{}
+	for _, i := range needed.Instances {
+		if _, ok := excluded[ReplicaKey{peer.RoleIngester, i.ID}]; ok {
+			errs++
+			zones[i.Zone] = true
+		}
+	}
+	if needed.ZoneAware {
+		return len(zones) <= needed.MaxUnavailableZones
+	}
+	return errs <= needed.MaxErrors
+}
+
+// divideTokens adds the ingesters to query for each token, with their shares of the tokens.
+func (r *placed) divideTokens(p *Plan, q *query.Request, template Replica, excluded Excluded, now time.Time) {
+	owners := r.at.Shard
+	timeout := owners.Config().HeartbeatTimeout
+	shares := map[*ring.Instance]int{} // index in p.Replicas
+	var lost, unconfirmed tokenGap
+	ranks, instances := map[*ring.Instance]uint64{}, owners.Instances() // each instance is in hundreds of ranges
+	for n := range instances {
+		ranks[&instances[n]] = unusable
+		if instances[n].IsHealthy(ring.Read, timeout, now) {
+			ranks[&instances[n]] = r.rank(&instances[n], peer.RoleIngester, excluded)
+		}
+	}
+	for keys, candidates := range owners.Ranges(ring.Write) {
+		declined := func(i *ring.Instance) bool {
+			return len(excluded) > 0 && excluded[ReplicaKey{peer.RoleIngester, i.ID}].declined.covers(template.View, keys)
+		}
+		to := prefer(candidates, func(i *ring.Instance) uint64 { return ranks[i] | rankIf(declined(i), rankDeclined) })
+		if to == nil {
+			lost.add(keys, "no owner answers")
+			continue
+		}
+		x, incomplete := excluded.lacking(ReplicaKey{peer.RoleIngester, to.ID})
+		if incomplete {
+			unconfirmed.add(keys, fmt.Sprintf("%s may lack some: %v", to.ID, x.Err))
+		}
+		n, ok := shares[to]
+		if !ok {
+			n = len(p.Replicas)
+			shares[to] = n
+			template.Confirm, template.MayDecline = !incomplete, !incomplete
+			p.Replicas = append(p.Replicas, template.at(to))
+		}
+		if declined(to) {
+			p.Replicas[n].MayDecline = false
+		}
+		share := &p.Replicas[n].Tokens
+		if last := len(*share) - 1; last >= 0 && (*share)[last].Last+1 == keys.First {
+			(*share)[last].Last = keys.Last
+		} else {
+			*share = append(*share, ring.TokenRange(keys))
+		}
+	}
+	for _, n := range shares {
+		p.Replicas[n].share = p.Replicas[n].Tokens
+	}
+	p.addUnreachable(r.needs(peer.RoleIngester), lost.gaps(gap.Unreachable)...)
+	p.AddGaps(unconfirmed.gaps(gap.Unconfirmed)...)
+}
+
+// tokenGap describes tokens for which a response is incomplete.
+type tokenGap struct {
+	first  ring.TokenRange
+	ranges int
+	why    string
+}
+
+func (g *tokenGap) add(keys ring.TokenRange, why string) {
+	if g.ranges++; g.ranges == 1 {
+		g.first, g.why = keys, why
+	}
+}
+
+func (g *tokenGap) gaps(code gap.Code) []gap.Gap {
+	if g.ranges == 0 {
+		return nil
+	}
+	more := ""
+	if g.ranges > 1 {
+		more = fmt.Sprintf(" and of %d more ranges", g.ranges-1)
+	}
+	return []gap.Gap{gap.New(code, "recent spans of tokens %d to %d%s: %s; see: ringctl status",
+		g.first.First, g.first.Last, more, g.why)}
+}
