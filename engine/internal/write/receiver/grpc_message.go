@@ -14,7 +14,7 @@ import (
 )
 
 // messageStream is implemented by gRPC's streams. Their RecvMsg allocates the size that a message declares, on any number
-// of streams at once.
+// of streams at once. gRPC does not promise these methods, so TestGRPCStillProvidesItsStream checks them.
 type messageStream interface {
 	ReadMessageHeader(header []byte) error
 	Read(n int) (mem.BufferSlice, error)
