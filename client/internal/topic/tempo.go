@@ -1,13 +1,11 @@
 package topic
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"log/slog"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -19,6 +17,8 @@ import (
 	"github.com/ringctl/ringctl/internal/cluster/product"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 	"github.com/ringctl/ringctl/internal/cluster/spanlog"
+	"github.com/ringctl/ringctl/internal/support/textfile"
+	"github.com/ringctl/ringctl/internal/support/yamltree"
 )
 
 // generatorGroup is the consumer group of metrics-generators.
@@ -101,13 +101,19 @@ func readKafkaConfig(file string, cfg *spanlog.Config) error {
 	if file == "" {
 		return nil
 	}
-	text, err := os.ReadFile(file)
+	text, err := textfile.Read(file)
 	if err != nil {
 		return err
 	}
-	d := yaml.NewDecoder(bytes.NewReader(text))
-	d.KnownFields(true)
-	if err := cmp.Or(d.Decode(cfg), cfg.Validate()); err != nil {
+	var doc yaml.Node
+	if err := yaml.Unmarshal(text, &doc); err != nil {
+		return fmt.Errorf("%s: %w", file, err)
+	}
+	if len(doc.Content) == 0 {
+		return fmt.Errorf("%s is empty", file)
+	}
+	yamltree.Resolve(doc.Content[0])
+	if err := cmp.Or(yamltree.Decode(doc.Content[0], cfg), cfg.Validate()); err != nil {
 		return fmt.Errorf("%s: %w", file, err)
 	}
 	return nil

@@ -13,6 +13,7 @@ import (
 	"github.com/ringctl/ringctl/internal/cluster/kv"
 	"github.com/ringctl/ringctl/internal/cluster/kv/consulkv"
 	"github.com/ringctl/ringctl/internal/cluster/kv/etcdkv"
+	"github.com/ringctl/ringctl/internal/support/textfile"
 )
 
 // KVServer is an etcd or Consul. Credentials come from the variables that their own command lines read.
@@ -102,7 +103,7 @@ func (s KVServer) openConsul(timeout time.Duration) (session, error) {
 		cfg.ACLToken = "anonymous" // without a token, Consul's client reads the variables itself
 	}
 	if file := s.getenv("CONSUL_HTTP_TOKEN_FILE"); file != "" {
-		token, err := os.ReadFile(file)
+		token, err := textfile.Read(file)
 		if err != nil {
 			return nil, fmt.Errorf("CONSUL_HTTP_TOKEN_FILE: %w", err)
 		}

@@ -2,7 +2,6 @@ package spanlog
 
 import (
 	"crypto/tls"
-	"crypto/x509"
 	"errors"
 	"fmt"
 	"net"
@@ -13,7 +12,6 @@ import (
 
 	"github.com/ringctl/ringctl/internal/support/secret"
 	"github.com/ringctl/ringctl/internal/support/security"
-	"github.com/ringctl/ringctl/internal/support/textfile"
 )
 
 // Secret is a string that prints as stars.
@@ -161,13 +159,9 @@ func (c *Config) tls() (*tls.Config, error) {
 		return nil, fmt.Errorf("ingest.kafka: %w", err)
 	}
 	if c.TLSCAPath != "" {
-		pem, err := textfile.Read(c.TLSCAPath)
+		out.RootCAs, err = security.LoadCA(c.TLSCAPath)
 		if err != nil {
 			return nil, fmt.Errorf("ingest.kafka.tls_ca_path: %w", err)
-		}
-		out.RootCAs = x509.NewCertPool()
-		if !out.RootCAs.AppendCertsFromPEM(pem) {
-			return nil, fmt.Errorf("ingest.kafka.tls_ca_path: %s contains no certificate", c.TLSCAPath)
 		}
 	}
 	if c.TLSCertPath != "" {

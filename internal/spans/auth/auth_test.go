@@ -2,6 +2,7 @@ package auth
 
 import (
 	"context"
+	"crypto/sha256"
 	"encoding/base64"
 	"io"
 	"log/slog"
@@ -18,6 +19,8 @@ import (
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 	"google.golang.org/grpc/tap"
+
+	"github.com/ringctl/ringctl/internal/testing/textforms"
 )
 
 const file = `
@@ -170,4 +173,16 @@ func BenchmarkHandler(b *testing.B) {
 			b.Fatal(err)
 		}
 	}
+}
+
+func TestTokenFileFromWindows(t *testing.T) {
+	textforms.Each(t, func(t *testing.T, write func(string) string) {
+		tokens, err := Open(Config{File: write(file)}, slog.New(slog.DiscardHandler))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if tokens.byHash[sha256.Sum256([]byte("operator-of-everything"))] == nil {
+			t.Error("the token of the operator is unknown")
+		}
+	})
 }

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
+	"github.com/ringctl/ringctl/internal/support/textfile"
 )
 
 // authorizer checks the credentials of changes. The zero value denies every request.
@@ -116,7 +117,7 @@ func readToken(path string) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("read the admin token: %w", err)
 	}
-	b, err := io.ReadAll(io.LimitReader(f, 4096))
+	b, err := io.ReadAll(io.LimitReader(textfile.NewReader(f), 4096))
 	if err := errors.Join(err, f.Close()); err != nil {
 		return "", fmt.Errorf("read the admin token: %w", err)
 	}

@@ -17,10 +17,9 @@ import (
 	"strings"
 	"time"
 
-	"golang.org/x/oauth2/google"
-
 	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/engine/internal/bucket/rest"
+	"github.com/ringctl/ringctl/engine/internal/support/googleauth"
 )
 
 // Config configures the bucket. Keys are named as in Tempo's storage.trace.gcs.
@@ -73,7 +72,7 @@ func newAPI(ctx context.Context, c *Config) (*api, error) {
 		a.client = rest.NewClient(nil, &tls.Config{InsecureSkipVerify: true}) //nolint:gosec // the setting asks for it
 		return a, nil
 	}
-	tokens, err := google.DefaultTokenSource(context.WithoutCancel(ctx), scope)
+	tokens, err := googleauth.DefaultTokens(context.WithoutCancel(ctx), scope)
 	if err != nil {
 		return nil, fmt.Errorf("gcs: %w", err)
 	}

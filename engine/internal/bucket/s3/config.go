@@ -2,7 +2,6 @@ package s3
 
 import (
 	"crypto/tls"
-	"crypto/x509"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -14,7 +13,6 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/internal/support/secret"
 	"github.com/ringctl/ringctl/internal/support/security"
-	"github.com/ringctl/ringctl/internal/support/textfile"
 )
 
 // Config configures the bucket and its credentials. Keys are named as in Tempo's
@@ -137,13 +135,9 @@ func (c *Config) tlsConfig() (*tls.Config, error) {
 		return nil, fmt.Errorf("s3: %w", err)
 	}
 	if c.TLSCAPath != "" {
-		pem, err := textfile.Read(c.TLSCAPath)
+		t.RootCAs, err = security.LoadCA(c.TLSCAPath)
 		if err != nil {
 			return nil, fmt.Errorf("s3.tls_ca_path: %w", err)
-		}
-		t.RootCAs = x509.NewCertPool()
-		if !t.RootCAs.AppendCertsFromPEM(pem) {
-			return nil, fmt.Errorf("s3.tls_ca_path: no certificate in %s", c.TLSCAPath)
 		}
 	}
 	if c.TLSCertPath != "" {

@@ -7,13 +7,15 @@ import (
 	"math/rand/v2"
 	"net"
 	"net/http"
-	"os"
 	"slices"
 	"time"
 
 	"github.com/prometheus/common/config"
 	"golang.org/x/oauth2"
 	"golang.org/x/oauth2/google"
+
+	"github.com/ringctl/ringctl/engine/internal/support/googleauth"
+	"github.com/ringctl/ringctl/internal/support/textfile"
 )
 
 // newClient returns the client of an endpoint, with its credentials.
@@ -22,7 +24,7 @@ func newClient(ctx context.Context, e *EndpointConfig) (*http.Client, error) {
 	if e.RoundRobinDNS {
 		options = append(options, config.WithDialContextFunc(dialRandomAddress))
 	}
-	client, err := config.NewClientFromConfig(e.HTTP, "remote_write", options...)
+	client, err := clientWithFiles(e.HTTP, options)
 	if err != nil {
 		return nil, err
 	}
@@ -85,9 +87,9 @@ func (c *GoogleIAMConfig) tokens(ctx context.Context) (oauth2.TokenSource, error
 	const scope = "https://www.googleapis.com/auth/monitoring.write"
 	ctx = context.WithValue(ctx, oauth2.HTTPClient, &http.Client{Timeout: time.Minute})
 	if c.CredentialsFile == "" {
-		return google.DefaultTokenSource(ctx, scope)
+		return googleauth.DefaultTokens(ctx, scope)
 	}
-	key, err := os.ReadFile(c.CredentialsFile)
+	key, err := textfile.Read(c.CredentialsFile)
 	if err != nil {
 		return nil, fmt.Errorf("google_iam.credentials_file: %w", err)
 	}

@@ -72,6 +72,8 @@ func Validate(list []Config) error {
 			check(err == nil && port != "" && !strings.Contains(port, "/"), "endpoint %q is not host:port", e)
 		}
 		check(c.OTLPGRPC.TLS.Insecure || c.OTLPGRPC.TLS.CertFile != "", "set otlpgrpc.tls.cert_file, or otlpgrpc.tls.insecure")
+		_, err := newFilter(&c.Filter.Traces)
+		check(err == nil, "filter: %v", err)
 	}
 	return errors.Join(errs...)
 }

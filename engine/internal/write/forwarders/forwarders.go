@@ -23,6 +23,7 @@ import (
 
 	"github.com/ringctl/ringctl/internal/support/metric"
 	"github.com/ringctl/ringctl/internal/support/panics"
+	"github.com/ringctl/ringctl/internal/support/security"
 )
 
 // Bounds of each endpoint's queue, so that a slow one delays no other.
@@ -87,16 +88,16 @@ func New(list []Config, log *slog.Logger, reg prometheus.Registerer) (*Set, erro
 
 func (s *Set) add(c *Config) error {
 	f, err := newFilter(&c.Filter.Traces)
-	if err != nil { // not fatal, because earlier releases started with any filter
-		s.log.Warn("the forwarder sends no spans, because its filter is not supported", "forwarder", c.Name, "err", err)
-		return nil
+	if err != nil {
+		return err
 	}
 	creds := insecure.NewCredentials()
 	if !c.OTLPGRPC.TLS.Insecure {
-		creds, err = credentials.NewClientTLSFromFile(c.OTLPGRPC.TLS.CertFile, "")
-	}
-	if err != nil {
-		return err
+		authorities, err := security.LoadCA(c.OTLPGRPC.TLS.CertFile)
+		if err != nil {
+			return err
+		}
+		creds = credentials.NewClientTLSFromCert(authorities, "")
 	}
 	for _, addr := range c.OTLPGRPC.Endpoints {
 		conn, err := grpc.NewClient(addr, grpc.WithTransportCredentials(creds))

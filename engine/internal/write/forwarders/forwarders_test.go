@@ -161,16 +161,10 @@ func TestValidate(t *testing.T) {
 	}
 }
 
-func TestUnsupportedFilterSendsNothing(t *testing.T) {
+func TestUnsupportedFilterIsRefused(t *testing.T) {
 	c := Config{Name: "a", Backend: "otlpgrpc", OTLPGRPC: TargetConfig{Endpoints: []string{"127.0.0.1:1"}, TLS: TLSConfig{Insecure: true}}}
 	c.Filter.Traces.SpanEvent = []string{"Len(name) > 1"}
-	var log strings.Builder
-	s, err := New([]Config{c}, slog.New(slog.NewTextHandler(&log, nil)), prometheus.NewRegistry())
-	if invalid := Validate([]Config{c}); err != nil || invalid != nil {
-		t.Fatalf("got %v and %v, want a start", err, invalid)
-	}
-	s.Forward("t", []string{"a"}, sample(t))
-	if got := testutil.CollectAndCount(s.pushes); got != 0 || !strings.Contains(log.String(), "Len is not supported") {
-		t.Errorf("got %d series of pushes and the log %q, want none and a warning", got, &log)
+	if err := Validate([]Config{c}); err == nil || !strings.Contains(err.Error(), "Len is not supported") {
+		t.Errorf("got %v, want an error that names the function", err)
 	}
 }

@@ -16,13 +16,13 @@ import (
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
-	"go.etcd.io/etcd/client/pkg/v3/transport"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
 	"google.golang.org/grpc"
 
 	"github.com/ringctl/ringctl/internal/cluster/kv"
 	"github.com/ringctl/ringctl/internal/support/clock"
+	"github.com/ringctl/ringctl/internal/support/security"
 )
 
 // Config holds the connection settings. The YAML keys are those of the `etcd` block of a ring's kvstore.
@@ -64,12 +64,9 @@ func Open(cfg Config, log *slog.Logger) (*Store, error) {
 		Logger: zap.NewNop(), // connection problems are returned as errors
 	}
 	if cfg.TLSEnabled {
-		info := transport.TLSInfo{
-			CertFile: cfg.CertPath, KeyFile: cfg.KeyPath, TrustedCAFile: cfg.CAPath, ServerName: cfg.ServerName,
-			InsecureSkipVerify: cfg.InsecureSkipVerify,
-		}
 		var err error
-		if conf.TLS, err = info.ClientConfig(); err != nil {
+		conf.TLS, err = cfg.loadTLS()
+		if err != nil {
 			return nil, fmt.Errorf("etcd: tls: %w", err)
 		}
 	}
@@ -81,6 +78,26 @@ func Open(cfg Config, log *slog.Logger) (*Store, error) {
 		cfg.MaxRetries = kv.MaxTries
 	}
 	return &Store{client: c, cfg: cfg, log: log}, nil
+}
+
+// loadTLS reads the certificates. The client's own certificate is read again for each connection, so it can be renewed.
+func (cfg Config) loadTLS() (conf *tls.Config, err error) {
+	conf = &tls.Config{ServerName: cfg.ServerName, InsecureSkipVerify: cfg.InsecureSkipVerify}
+	if cfg.CAPath != "" {
+		conf.RootCAs, err = security.LoadCA(cfg.CAPath)
+	}
+	if err != nil || (cfg.CertPath == "" && cfg.KeyPath == "") {
+		return conf, err
+	}
+	if cfg.CertPath == "" || cfg.KeyPath == "" {
+		return nil, errors.New("a client certificate needs both its file and the file of its key")
+	}
+	conf.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
+		pair, err := security.LoadKeyPair(cfg.CertPath, cfg.KeyPath)
+		return &pair, err
+	}
+	_, err = conf.GetClientCertificate(nil)
+	return conf, err
 }
 
 // Close closes the connection and ends all watches.
