@@ -132,6 +132,8 @@ func runTempod(t *testing.T, args []string) error {
 		return nil
 	case len(args) > 0 && args[0] == "certs":
 		return runAtTop(testbin.Path(t, "tempod"), "certs", t.TempDir())
+	case slices.Contains(args, "--config.migrate"): // it refuses --config.verify
+		return runAtTop(testbin.Path(t, "tempod"), append(args, "--config.file="+os.DevNull)...)
 	case len(args) == 0 || !slices.Contains([]string{"migrate", "backup", "restore"}, args[0]):
 		args = slices.Concat([]string{"--config.verify"}, args, []string{"--health=false"})
 	}

@@ -1,7 +1,7 @@
 {{/* A step of tempod.values that fails the install for keys of the configuration file that would stop every pod. */}}
 {{- define "tempod.checkKeys" -}}
   {{- $table := .root.Files.Get "files/keys.yaml" | fromYaml -}}
-  {{- $args := dict "node" .v.file "keys" $table.keys "path" "" "anywhere" $table.anywhere "v" .v -}}
+  {{- $args := dict "node" .v.file "keys" $table.keys "path" "" "v" .v -}}
   {{- with include "tempod.invalidKeys" $args -}}
     {{- fail (printf "tempod would not start with this configuration:\n%sTo install without a key, add its path to ignoreValues." .) -}}
   {{- end -}}
@@ -17,12 +17,12 @@
       {{- range ternary $value (list $value) (kindIs "slice" $value) -}}
         {{- if kindIs "map" . -}}
           {{- include "tempod.invalidKeys"
-              (dict "node" . "keys" $rule "path" (print $path ".") "anywhere" $.anywhere "v" $.v) -}}
+              (dict "node" . "keys" $rule "path" (print $path ".") "v" $.v) -}}
         {{- end -}}
       {{- end -}}
     {{- else if $rule -}}
       {{- $problem = include "tempod.invalidValue" (list $rule $value) -}}
-    {{- else if not (has $key $.anywhere) -}}
+    {{- else -}}
       {{- $problem = "is no key of tempod or Tempo" -}}
     {{- end -}}
     {{- if and $problem (has $path $.v.ignoreValues) -}}

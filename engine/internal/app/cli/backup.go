@@ -24,7 +24,6 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
 	"github.com/ringctl/ringctl/engine/internal/upkeep/backup"
-	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 const backupHelp = `Back up a running tempod, with its recent spans, and check the result.
@@ -93,17 +92,14 @@ func (b *backupCommand) bindFlags(fs *flag.FlagSet) {
 	if is("backup", "restore") {
 		fs.StringVar(&b.node, "node", "",
 			"gRPC `HOST:PORT` of a query-frontend, querier or distributor (default: the gRPC port in the configuration)")
-		fs.DurationVar(&b.wait, "wait", b.wait, "wait up to this `TIME` for recent spans to reach the bucket")
+		fs.Var((*durationFlag)(&b.wait), "wait", "wait up to this `TIME` for recent spans to reach the bucket")
 		fs.BoolVar(&b.bucketOnly, "bucket-only", false,
 			"back up or compare only the bucket, without the recent spans; use this if tempod is stopped")
 	}
 	if is("backup", "prune") {
 		fs.IntVar(&b.rule.Last, "keep-last", 0, "keep the last `N` backups; the latest always stays")
-		fs.Func("keep-within",
-			"keep the backups that are at most this `TIME` older than the latest, such as 7d", func(s string) (err error) {
-				b.rule.Within, err = humanize.ParseDuration(s)
-				return err
-			})
+		fs.Var((*durationFlag)(&b.rule.Within), "keep-within",
+			"keep the backups that are at most this `TIME` older than the latest, such as 7d")
 	}
 	if is("restore", "check") {
 		fs.StringVar(&b.id, "backup", "", "use the backup with this `ID` (default: restore the latest, check all)")
@@ -325,7 +321,7 @@ func (b *backupCommand) flush(ctx context.Context, cfg *config.Config, src bucke
 	case codes.FailedPrecondition:
 		return nil, fmt.Errorf("--node %s: %s", node, status.Convert(err).Message())
 	case codes.Unimplemented:
-		return []string{"the recent spans, because " + node + " is not a tempod, or runs an earlier release"}, nil
+		return []string{"the recent spans, because " + node + " is not a tempod"}, nil
 	default:
 		return []string{fmt.Sprintf("the recent spans, because no tempod responds at %s; give this command the flags of "+
 			"the running tempod, name its gRPC port with --node, or use --bucket-only if tempod is stopped: %s",

@@ -5,11 +5,14 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/app/config"
 	"github.com/ringctl/ringctl/engine/internal/app/tempoconfig"
+	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 type options struct {
@@ -46,6 +49,11 @@ func parseArgs(args []string, env func(string) (string, bool), stderr io.Writer)
 	if probe.NArg() > 0 {
 		return nil, fmt.Errorf("unexpected argument %q; tempod takes flags only (see --help)", probe.Arg(0))
 	}
+	var given []string
+	probe.Visit(func(f *flag.Flag) { given = append(given, f.Name) })
+	if err := o.checkEffect(given); err != nil {
+		return nil, err
+	}
 	if o.version || o.health || o.migrate {
 		return o, nil
 	}
@@ -63,15 +71,36 @@ func parseArgs(args []string, env func(string) (string, bool), stderr io.Writer)
 	if err != nil {
 		return nil, err
 	}
-	probe.Visit(func(f *flag.Flag) {
-		if f.Name == "target" {
-			o.config.Target = o.target
-		}
-	})
+	if _, inEnv := env(envName("target")); inEnv || slices.Contains(given, "target") {
+		o.config.Target = o.target
+	}
 	if err := applyEnv(o.flags(&o.config), env); err != nil {
 		return nil, err
 	}
 	return o, o.flags(&o.config).Parse(args)
+}
+
+// checkEffect refuses a flag on the command line that would have no effect. Variables are not checked, because they
+// are set for every command in a container, including the health check.
+func (o *options) checkEffect(given []string) error {
+	hasFile := o.file != "" || (o.backup != nil && o.backup.copy.file != "")
+	for _, name := range given {
+		switch {
+		case o.health && name != "health" && name != "health.url":
+			return fmt.Errorf("--%s has no effect with --health; name the server with --health.url", name)
+		case o.migrate && name != "config.migrate" && name != "config.file":
+			return fmt.Errorf("--%s has no effect with --config.migrate, which only converts the file", name)
+		case name == "health.url" && !o.health:
+			return errors.New("--health.url has no effect without --health")
+		case name == "config.expand-env" && o.expand && !hasFile:
+			return errors.New("--config.expand-env has no effect without --config.file")
+		case name == "wait" && o.backup.bucketOnly:
+			return errors.New("--wait has no effect with --bucket-only; leave out one of them")
+		case name == "wait" && o.backup.verb == "restore" && !o.backup.Merge:
+			return errors.New("--wait has no effect without --merge")
+		}
+	}
+	return nil
 }
 
 // flags returns all flags, which set o and c.
@@ -108,8 +137,8 @@ func bindFlags(fs *flag.FlagSet, c *config.Config) {
 	fs.StringVar(&c.Server.AdminAddress, "server.admin-listen-address", c.Server.AdminAddress, "`HOST:PORT` for profiles, configuration and log level; empty for none")
 	fs.StringVar(&c.Server.LogLevel, "log.level", c.Server.LogLevel, "debug, info, warn or error")
 	fs.StringVar(&c.Server.LogFormat, "log.format", c.Server.LogFormat, "logfmt or json")
-	fs.DurationVar(&c.ShutdownWait, "shutdown-delay", c.ShutdownWait, "fail /ready for this `TIME` before the shutdown")
-	fs.DurationVar(&c.HandoverTimeout, "shutdown.handover-timeout", c.HandoverTimeout,
+	fs.Var((*durationFlag)(&c.ShutdownWait), "shutdown-delay", "fail /ready for this `TIME` before the shutdown")
+	fs.Var((*durationFlag)(&c.HandoverTimeout), "shutdown.handover-timeout",
 		"at shutdown, keep serving for up to this `TIME`, until the other replicas no longer need this one")
 	fs.BoolVar(&c.MultiTenant, "multitenancy.enabled", c.MultiTenant, "take tenants from the X-Scope-OrgID header")
 	fs.StringVar(&c.Distributor.Receivers.OTLP.Protocols.GRPC.Endpoint, "otlp.grpc-endpoint", c.Distributor.Receivers.OTLP.Protocols.GRPC.Endpoint, "`HOST:PORT` of OTLP/gRPC")
@@ -154,16 +183,28 @@ func (l *listFlag) Set(s string) error {
 	return nil
 }
 
+// durationFlag is a flag with a duration.
+type durationFlag time.Duration
+
+func (d *durationFlag) String() string { return time.Duration(*d).String() }
+
+func (d *durationFlag) Set(s string) error {
+	parsed, err := humanize.ParseDuration(s)
+	*d = durationFlag(parsed)
+	return err
+}
+
 // envName returns the variable of a flag, such as TEMPOD_SERVER_HTTP_LISTEN_PORT.
 func envName(flagName string) string {
 	return "TEMPOD_" + strings.ToUpper(strings.NewReplacer(".", "_", "-", "_").Replace(flagName))
 }
 
+// applyEnv sets the flags that have a variable. They do not count as given on the command line.
 func applyEnv(fs *flag.FlagSet, env func(string) (string, bool)) error {
 	var all error
 	fs.VisitAll(func(f *flag.Flag) {
 		if v, ok := env(envName(f.Name)); ok {
-			if err := fs.Set(f.Name, v); err != nil {
+			if err := f.Value.Set(v); err != nil {
 				all = errors.Join(all, fmt.Errorf("%s=%s: %w", envName(f.Name), strconv.Quote(v), err))
 			}
 		}

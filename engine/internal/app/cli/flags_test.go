@@ -1,10 +1,12 @@
 package cli
 
 import (
+	"io"
 	"os"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 )
 
 func TestEnvAndFlagsWinOverTheFile(t *testing.T) {
@@ -49,5 +51,40 @@ func TestListsReplaceEarlierSources(t *testing.T) {
 		if got := o.config.Memberlist.JoinMembers; !slices.Equal(got, tt.want) {
 			t.Errorf("%s: join_members = %q, want %q", tt.name, got, tt.want)
 		}
+	}
+}
+
+func noVariables(string) (string, bool) { return "", false }
+
+func TestDurationFlagsTakeDays(t *testing.T) {
+	env := func(name string) (string, bool) { return "1w", name == "TEMPOD_SHUTDOWN_DELAY" }
+	o, err := parseArgs([]string{"backup", "--wait", "1.5d", "--shutdown.handover-timeout", "1y"}, env, io.Discard)
+	if err != nil {
+		t.Fatal(err)
+	}
+	const day = 24 * time.Hour
+	got := []time.Duration{o.config.ShutdownWait, o.backup.wait, o.config.HandoverTimeout}
+	if want := []time.Duration{7 * day, 36 * time.Hour, 365 * day}; !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+func TestFlagsWithoutEffectAreRefused(t *testing.T) {
+	for args, name := range map[string]string{
+		"--health --server.http-listen-port 3300":              "--server.http-listen-port",
+		"--health.url http://localhost:3300/ready":             "--health.url",
+		"--config.expand-env":                                  "--config.expand-env",
+		"--config.file a --config.migrate --config.expand-env": "--config.expand-env",
+		"backup --to a --bucket-only --wait 1m":                "--wait",
+		"restore --from a --wait 1m":                           "--wait",
+	} {
+		_, err := parseArgs(strings.Fields(args), noVariables, io.Discard)
+		if err == nil || !strings.HasPrefix(err.Error(), name+" has no effect") {
+			t.Errorf("%s: got %v, want an error for %s", args, err, name)
+		}
+	}
+	env := func(name string) (string, bool) { return "a.yaml", name == "TEMPOD_CONFIG_FILE" }
+	if _, err := parseArgs([]string{"--health"}, env, io.Discard); err != nil {
+		t.Errorf("a variable of the server fails its health check: %v", err)
 	}
 }

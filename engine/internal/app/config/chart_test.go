@@ -112,17 +112,15 @@ func keyNames(t *testing.T) []string {
 	return slices.Sorted(maps.Keys(names))
 }
 
-// compact returns the rules as YAML with a line for each block, without the names that any block accepts.
-func compact(keys tree, anywhere []string) *yaml.Node {
+// compact returns the rules as YAML with a line for each block.
+func compact(keys tree) *yaml.Node {
 	n := &yaml.Node{Kind: yaml.MappingNode, Style: yaml.FlowStyle}
 	for _, name := range slices.Sorted(maps.Keys(keys)) {
 		value := &yaml.Node{Kind: yaml.ScalarNode, Value: fmt.Sprint(keys[name])}
 		if inner, ok := keys[name].(tree); ok {
-			value, n.Style = compact(inner, anywhere), 0
+			value, n.Style = compact(inner), 0
 		}
-		if value.Value != "any" || !slices.Contains(anywhere, name) {
-			n.Content = append(n.Content, &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!str", Value: name}, value)
-		}
+		n.Content = append(n.Content, &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!str", Value: name}, value)
 	}
 	return n
 }
@@ -137,18 +135,11 @@ func TestReferenceOfChartKeys(t *testing.T) {
 	overrides := keys["overrides"].(tree)
 	overrides["metrics_generator_processors"] = processors
 	overrides["defaults"].(tree)["metrics_generator"].(tree)["processors"] = processors
-	var anywhere []string // the block instance has no keys of Tempo, so those without a type are tolerated everywhere
-	for name, rule := range keys["instance"].(tree) {
-		if rule == "any" && keys[name] != nil {
-			anywhere = append(anywhere, name)
-		}
-	}
-	slices.Sort(anywhere)
 	var text strings.Builder
-	text.WriteString(keysHeader + "anywhere: [" + strings.Join(anywhere, ", ") + "]\n")
+	text.WriteString(keysHeader)
 	encoder := yaml.NewEncoder(&text)
 	encoder.SetIndent(2)
-	if err := encoder.Encode(map[string]*yaml.Node{"keys": compact(keys, anywhere)}); err != nil {
+	if err := encoder.Encode(map[string]*yaml.Node{"keys": compact(keys)}); err != nil {
 		t.Fatal(err)
 	}
 	if script.Updating() {

@@ -29,7 +29,10 @@ func ReadFile(cfg *Config, path string, expand bool) error {
 	}
 	cfg.file = path
 	if expand {
-		expanded, warnings := expandEnv(string(text), os.LookupEnv)
+		expanded, warnings, err := expandEnv(string(text), os.LookupEnv)
+		if err != nil {
+			return fmt.Errorf("config %s:\n%w", path, err)
+		}
 		text, cfg.warnings = []byte(expanded), append(cfg.warnings, warnings...)
 	}
 	if err := Parse(cfg, text); err != nil {

@@ -1,6 +1,7 @@
 package config
 
 import (
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -8,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/drone/envsubst"
-	"go.yaml.in/yaml/v3"
 )
 
 var (
@@ -17,27 +17,24 @@ var (
 	substring      = regexp.MustCompile(`^\$\{\w+:\d{1,9}:\d{1,9}\}$`)
 )
 
-// expandEnv replaces references to variables and the escapes $$, \\ and \/ as Tempo does.
-//
-// Three things keep the meaning that releases of tempod gave them. ${VAR:text} has a default, where Tempo reads an
-// offset. A malformed reference stays text, where Tempo refuses the file. Backslashes stay if the file is not YAML
-// without them, as with "\\d", because such a file was not written for Tempo.
-func expandEnv(text string, lookup func(string) (string, bool)) (expanded string, warnings []string) {
-	for _, escapes := range [][]string{{`$$`, `\\`, `\/`}, {`$$`}} {
-		x := expansion{lookup: lookup}
-		expanded = x.text(text, 1, escapes)
-		warnings = x.warnings
-		if yaml.Unmarshal([]byte(expanded), new(yaml.Node)) == nil {
-			break
-		}
-	}
-	return expanded, warnings
+// expandEnv replaces references to variables and the escapes $$, \\ and \/ as Tempo does, with one exception:
+// ${VAR:text} has a default, where Tempo reads an offset. The error names each malformed reference.
+func expandEnv(text string, lookup func(string) (string, bool)) (expanded string, warnings []string, err error) {
+	x := expansion{lookup: lookup}
+	expanded = x.text(text, 1, []string{`$$`, `\\`, `\/`})
+	return expanded, x.warnings, errors.Join(x.problems...)
 }
 
-// expansion is one pass over a file. Its warnings never quote a value, which may be a secret.
+// expansion is one pass over a file. Its messages never quote a value, which may be a secret.
 type expansion struct {
 	lookup   func(string) (string, bool)
 	warnings []string
+	problems []error
+}
+
+func (x *expansion) malformed(line int) {
+	x.problems = append(x.problems, fmt.Errorf("line %d: malformed reference to a variable; "+
+		"write ${NAME} or ${NAME:-default}, or $${ for the text ${", line))
 }
 
 func (x *expansion) warn(line int, format string, args ...any) {
@@ -52,6 +49,9 @@ func (x *expansion) text(text string, line int, escapes []string) string {
 		switch {
 		case n > 0:
 			out.WriteString(x.reference(text[:n], line))
+		case strings.HasPrefix(text, "${"):
+			x.malformed(line)
+			n = 2
 		case len(text) > 1 && slices.Contains(escapes, text[:2]):
 			x.warn(line, "%s is read as %c, because of --config.expand-env", text[:2], text[1])
 			out.WriteByte(text[1])
@@ -92,8 +92,7 @@ func (x *expansion) reference(ref string, line int) string {
 			return value
 		})
 		if err != nil {
-			x.warn(line, "a malformed reference to a variable is read as text: %v", err)
-			return ref
+			x.malformed(line)
 		}
 		return value
 	}

@@ -23,27 +23,37 @@ func TestExpandEnvLikeTempo(t *testing.T) {
 		for _, b := range forms {
 			text := "key: '" + a + b + "'"
 			want, err := envsubst.Eval(text, func(name string) string { return variables[name] })
-			if got, _ := expandEnv(text, lookupVariable); err != nil || got != want {
-				t.Errorf("%s: got %s, want %s (%v)", text, got, want, err)
+			if got, _, failed := expandEnv(text, lookupVariable); err != nil || failed != nil || got != want {
+				t.Errorf("%s: got %s, want %s (%v, %v)", text, got, want, failed, err)
 			}
 		}
 	}
 }
 
-func TestExpandEnvKeepsReleasedForms(t *testing.T) {
+func TestExpandEnvDefaultsAndWarnings(t *testing.T) {
 	for _, tt := range []struct{ text, want, warning string }{
 		{"${UNSET:other} ${SET:other} ${EMPTY:other}|${UNSET:}", "other yes |", ""},
 		{"${UNSET:3200} ${SET:3200} ${UNSET:127.0.0.1:80} ${SET:2:-1}", "3200 yes 127.0.0.1:80 yes", ""},
 		{"a:\n  ${SET:1}", "a:\n  yes", "line 2: the number in ${SET:1} is read as a default"},
-		{"${a.b} ${ ${SET} ${SET", "${a.b} ${ yes ${SET", ""},
-		{"${SET^a}", "${SET^a}", "line 1: a malformed reference"},
-		{`a: "\\d${SET}"`, `a: "\\dyes"`, ""},
+		{`a: "\\d${SET}"`, `a: "\dyes"`, `line 1: \\ is read as \`},
 		{"pa$$word", "pa$word", "line 1: $$ is read as $"},
 	} {
-		got, warnings := expandEnv(tt.text, lookupVariable)
+		got, warnings, err := expandEnv(tt.text, lookupVariable)
+		if err != nil {
+			t.Fatal(err)
+		}
 		warning := strings.Join(warnings, "\n")
 		if got != tt.want || !strings.HasPrefix(warning, tt.warning) || (warning == "") != (tt.warning == "") {
 			t.Errorf("%s: got %q and warnings %q, want %q and %q", tt.text, got, warning, tt.want, tt.warning)
+		}
+	}
+}
+
+func TestExpandEnvRefusesMalformedReferences(t *testing.T) {
+	for _, text := range []string{"${a.b}", "${MY-VAR}", "${ SET}", "${SET", "${SET^a}"} {
+		_, _, err := expandEnv("a: 1\nb: "+text, lookupVariable)
+		if err == nil || !strings.HasPrefix(err.Error(), "line 2: malformed reference") {
+			t.Errorf("%s: got %v, want an error for line 2", text, err)
 		}
 	}
 }

@@ -2,7 +2,9 @@ package tempoconfig
 
 import (
 	_ "embed" // fates.txt
+	"maps"
 	"os"
+	"slices"
 	"strings"
 	"sync"
 )
@@ -94,6 +96,22 @@ var sections = sync.OnceValue(func() map[string]bool {
 	}
 	return all
 })
+
+// namesBelow returns the names of the keys in a block that only Tempo has. The prefix ends with a dot.
+func namesBelow(prefix string) (names []string) {
+	keys := slices.Collect(maps.Keys(fates()))
+	for _, renamed := range renamedKeys {
+		keys = append(keys, renamed[0])
+	}
+	for _, key := range keys {
+		if rest, ok := strings.CutPrefix(key, prefix); ok {
+			name, _, _ := strings.Cut(rest, ".")
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
 
 // unlike is part of each warning about behaviour that is not Tempo's.
 const unlike = ", unlike in Tempo: "

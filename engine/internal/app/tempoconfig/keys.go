@@ -1,10 +1,5 @@
 package tempoconfig
 
-import (
-	"slices"
-	"strings"
-)
-
 const (
 	kafkaReceiver   = "distributor.receivers.kafka."
 	overridesBucket = "overrides.user_configurable_overrides.client."
@@ -70,36 +65,4 @@ var renamedKeys = [][2]string{
 	{"storage.trace.s3.retry_max_attempts", "storage.trace.s3.max_retries"},
 	{overridesBucket + "s3.insecure_skip_verify", overridesBucket + "s3.tls_insecure_skip_verify"},
 	{overridesBucket + "s3.retry_max_attempts", overridesBucket + "s3.max_retries"},
-}
-
-// hashRingKeys are the keys of the hash_ring block in older guides, under distributor or ingester.
-var hashRingKeys = [][2]string{
-	{"instance_addr", "instance.addr"},
-	{"listen_addr", "memberlist.bind_addr"},
-	{"replication_factor", "ingester.lifecycler.ring.replication_factor"},
-	{"gossip_interval", "memberlist.gossip_interval"},
-	{"heartbeat_timeout", "ingester.lifecycler.ring.heartbeat_timeout"},
-}
-
-// lenientBlocks are blocks in which an unknown key is a warning, not an error, because releases of tempod have started
-// with it.
-var lenientBlocks = strings.Fields("cache keepalive log_received_spans")
-
-// lenientNames are keys of Tempo that are a warning in any block, for the same reason.
-var lenientNames = strings.Fields(`block_config buffer_size chunk_buffer_size complete_block_concurrency compression_algorithms
-	concurrent_flushes enable_inet6 final_sleep flush_check_period flush_object_storage flush_op_timeout hash_ring
-	hedge_requests_at hedge_requests_up_to include_metadata instance_addr instance_id instance_interface_names
-	instance_port instance_zone interface_names keepalive list_blocks_concurrency max_block_bytes max_buffers
-	max_compaction_objects max_concurrent_streams max_condition_groups_per_tag_query max_live_traces_bytes
-	max_packet_size max_recv_msg_size_mib max_request_body_size max_time_per_tenant max_trace_live
-	metrics_spanonly_fetch object_cache_control object_metadata override_ring_key parse_string_tags
-	query_block_concurrency queue_size read_buffer_size readiness_check_ring_health retention_concurrency
-	socket_buffer_size tokens_file_path trace_live_period use_v2_sdk v2_in_buffer_bytes v2_out_buffer_bytes
-	v2_prefetch_traces_count workers write_buffer_size reload_interval`)
-
-func isTolerated(key string) bool {
-	names := strings.Split(key, ".")
-	last := len(names) - 1
-	inLenientBlock := slices.ContainsFunc(names[:last], func(name string) bool { return slices.Contains(lenientBlocks, name) })
-	return inLenientBlock || slices.Contains(lenientNames, names[last])
 }

@@ -135,9 +135,8 @@ See also [Migrating from Tempo](../recipes/migrate-from-tempo.md).
 | differs if set | The same, unless the value is empty, false or 0. |
 | refused | tempod does not start, unless the value is empty, false or 0. |
 
-tempod refuses to start if the file has a key that is not listed here. Inside a block that tempod does not use,
-an unknown key only causes a warning.
-A duration may also be written as 0, as a number of nanoseconds, or with days, such as 14d.
+tempod refuses to start if the file has a key that is not listed here or in the configuration reference.
+A duration may also be written as 0, as a number of nanoseconds, or with days, weeks and years, such as 14d or 1y.
 A list of strings may also be written as one string with commas.
 `
 

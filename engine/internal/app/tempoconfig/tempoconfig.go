@@ -1,9 +1,7 @@
 package tempoconfig
 
 import (
-	"cmp"
 	"fmt"
-	"net"
 	"reflect"
 	"slices"
 	"strings"
@@ -66,33 +64,6 @@ func keepKafkaTLS(root *yaml.Node) {
 			yamltree.Add(block, []string{"insecure"}, &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!bool", Value: "false", Line: block.Line})
 		}
 	}
-}
-
-// readHashRing gives the keys of hash_ring blocks their names in tempod.
-func readHashRing(root *yaml.Node) (warnings []string) {
-	for _, parent := range []string{"distributor.", "ingester."} {
-		for _, n := range hashRingKeys {
-			from := parent + "hash_ring." + n[0]
-			value := yamltree.Get(root, strings.Split(from, ".")...)
-			if value == nil {
-				continue
-			}
-			warnings = append(warnings, fmt.Sprintf("line %d: %s is read as %s", value.Line, from, n[1]))
-			if host, port, err := net.SplitHostPort(value.Value); err == nil {
-				value.Value = host
-				if n[0] == "listen_addr" {
-					value.Value = cmp.Or(host, "0.0.0.0")
-					yamltree.Add(root, []string{"memberlist", "bind_port"}, &yaml.Node{Kind: yaml.ScalarNode, Value: port, Line: value.Line})
-				}
-			}
-			if n[0] == "listen_addr" {
-				item := *value
-				*value = yaml.Node{Kind: yaml.SequenceNode, Tag: "!!seq", Line: item.Line, Content: []*yaml.Node{&item}}
-			}
-			yamltree.Move(root, strings.Split(from, "."), strings.Split(n[1], "."))
-		}
-	}
-	return warnings
 }
 
 // shareKVStore gives the KV store of one ring to the rings that have none in the file: Tempo has no keys for some of them.
@@ -209,13 +180,13 @@ func removeDisabledKafka(root *yaml.Node) []string {
 }
 
 // Adapt renames Tempo's keys and removes those without a meaning here, with a warning for each. It also removes the
-// keys that tempod refuses, and returns an error for each of them.
+// keys that tempod refuses and the unknown keys in the blocks of Tempo, and returns an error for each of them.
 func Adapt(root *yaml.Node, s Schema) ([]string, []error) {
 	yamltree.Resolve(root)
 	keepKafkaTLS(root)
 	keepNoCompression(root)
 	removeEmptyNames(root, s.Rings)
-	warnings := slices.Concat(readHashRing(root), readClientTLS(root), readServerTLS(root), renameKeys(root))
+	warnings := slices.Concat(readClientTLS(root), readServerTLS(root), renameKeys(root))
 	warnings = append(warnings, removeZeros(root)...)
 	warnings = append(warnings, removeDisabledKafka(root)...)
 	warnings = append(warnings, readStorageCache(root)...)

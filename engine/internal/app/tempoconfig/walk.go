@@ -15,7 +15,7 @@ import (
 )
 
 // walker visits a file together with the types that it is decoded into. It respells values, and removes the keys that
-// only Tempo has. Unknown keys stay, for the decoder to report.
+// only Tempo has. An unknown key in a block of tempod stays, for the decoder to report.
 type walker struct {
 	warnings []string
 	problems []error
@@ -49,7 +49,7 @@ func (w *walker) walk(n *yaml.Node, t reflect.Type, path string) {
 		key := strings.TrimPrefix(path+"."+pair[0].Value, ".")
 		if field := cmp.Or(known[pair[0].Value], others); field != nil {
 			w.walk(pair[1], field, key)
-		} else if w.dispose(key, pair[0].Line, pair[1], t == nil) {
+		} else if w.dispose(key, pair[0], pair[1], t == nil) {
 			continue
 		}
 		kept = append(kept, pair...)
@@ -57,18 +57,20 @@ func (w *walker) walk(n *yaml.Node, t reflect.Type, path string) {
 	n.Content = kept
 }
 
-// dispose warns about a key that tempod does not have, and reports whether it may be removed.
-func (w *walker) dispose(key string, line int, value *yaml.Node, inTempoBlock bool) bool {
+// dispose warns about a key that tempod does not have or refuses it, and reports whether it may be removed.
+func (w *walker) dispose(key string, name, value *yaml.Node, inTempoBlock bool) bool {
+	line := name.Line
 	warn := func(text string) {
 		w.warnings = append(w.warnings, fmt.Sprintf("line %d: %s has no effect%s", line, key, text))
 	}
 	switch f := fates()[key]; {
 	case f == nil && sections()[key] && (value.Kind != yaml.ScalarNode || isZero(value)):
 		w.walk(value, nil, key)
-	case f == nil && (inTempoBlock || sections()[key] || isTolerated(key)):
-		if value.Kind != yaml.MappingNode || len(value.Content) > 0 {
-			warn(": it is not a known key of Tempo; check its name and place")
-		}
+	case f == nil && sections()[key]:
+		w.problems = append(w.problems, fmt.Errorf("line %d: %s takes a block of keys", line, key))
+	case f == nil && inTempoBlock:
+		prefix := strings.TrimSuffix(key, name.Value)
+		w.problems = append(w.problems, yamltree.UnknownKey(name, prefix, namesBelow(prefix)))
 	case f == nil:
 		return false
 	case f.kind == refused:
