@@ -15,31 +15,43 @@ import (
 	"golang.org/x/tools/go/packages"
 )
 
-// api holds the packages of a module except its programs, by path.
+// api holds the public packages of a module, and the packages of the module that they import, by path.
 type api map[string]*types.Package
 
-func loadAPI(dir string) (api, error) {
-	all, err := load(&packages.Config{Dir: dir, Mode: packages.NeedName | packages.NeedTypes}, "./...")
+func loadAPI(dir string, public []string) (_ api, paths []string, _ error) {
+	const imports = packages.NeedName | packages.NeedImports | packages.NeedDeps | packages.NeedModule
+	roots, err := load(&packages.Config{Dir: dir, Mode: imports}, public...)
+	if err != nil {
+		return nil, nil, err
+	}
+	var own []string
+	for p := range packages.Postorder(roots) {
+		if p.Module != nil && p.Module.Main {
+			own = append(own, p.PkgPath)
+		}
+	}
+	all, err := load(&packages.Config{Dir: dir, Mode: packages.NeedName | packages.NeedTypes}, own...)
 	libraries := api{}
 	for _, p := range all {
 		if p.Name != "main" {
 			libraries[p.PkgPath] = p.Types
 		}
 	}
-	return libraries, err
+	for _, p := range roots {
+		paths = append(paths, p.PkgPath)
+	}
+	return libraries, paths, err
 }
 
-func checkAPI(oldDir, newDir string) error {
-	old, oldErr := loadAPI(oldDir)
-	current, err := loadAPI(newDir)
+// checkAPI compares some packages, which are named as in "./client".
+func checkAPI(oldDir, newDir string, public []string) error {
+	old, paths, oldErr := loadAPI(oldDir, public)
+	current, _, err := loadAPI(newDir, public)
 	if err := errors.Join(oldErr, err); err != nil {
 		return err
 	}
 	var breaks []error
-	for _, path := range slices.Sorted(maps.Keys(old)) {
-		if strings.Contains(path+"/", "/internal/") {
-			continue
-		}
+	for _, path := range paths {
 		if current[path] == nil {
 			breaks = append(breaks, fmt.Errorf("%s: removed", path))
 			continue
@@ -130,24 +142,28 @@ func fieldsOf(text string) (fields []string) {
 func (a api) resolve(path, text string) string {
 	return typeName.ReplaceAllStringFunc(text, func(name string) string {
 		m := typeName.FindStringSubmatch(name)
-		if p := a.find(cmp.Or(m[1], path)); p != nil && p.Scope().Lookup(m[2]) != nil {
-			return types.Unalias(p.Scope().Lookup(m[2]).Type()).String()
+		if found := a.find(cmp.Or(m[1], path), m[2]); found != nil {
+			return types.Unalias(found.Type()).String()
 		}
 		return name
 	})
 }
 
-// find returns the package of a path, or nil. An internal package may have moved to another folder below the same
-// "internal", since no other module can name it.
-func (a api) find(path string) *types.Package {
-	root, _, internal := strings.Cut(path, "/internal/")
-	if a[path] != nil || !internal {
-		return a[path]
+// find returns a name of a package, or nil. A package that is not public may have moved to another folder.
+func (a api) find(path, name string) types.Object {
+	if a[path] != nil {
+		return a[path].Scope().Lookup(name)
 	}
 	for _, other := range slices.Sorted(maps.Keys(a)) {
-		if strings.HasPrefix(other, root+"/internal/") && filepath.Base(other) == filepath.Base(path) {
-			return a[other]
+		if filepath.Base(other) == filepath.Base(path) && sameModule(other, path) {
+			return a[other].Scope().Lookup(name)
 		}
 	}
 	return nil
+}
+
+// sameModule reports whether two import paths begin with the same host and owner.
+func sameModule(a, b string) bool {
+	partsA, partsB := strings.Split(a, "/"), strings.Split(b, "/")
+	return len(partsA) > 1 && len(partsB) > 1 && slices.Equal(partsA[:2], partsB[:2])
 }

@@ -43,15 +43,15 @@ func TestAPI(t *testing.T) {
 		{"type T struct{ N int }", "package main; func main() {}", "m/b: removed"},
 	} {
 		current := module(t, "a/a.go", alias, "b/b.go", c.user, "internal/c/c.go", "package c; "+c.moved)
-		wantError(t, checkAPI(old, current), c.want)
+		wantError(t, checkAPI(old, current, []string{"./a", "./b"}), c.want)
 	}
 }
 
 func TestUnnamedStructsMayGrow(t *testing.T) {
 	with := func(fields string) string { return module(t, "a.go", "package m; var V struct{"+fields+"}") }
 	old := with("A int; B struct{ C int }")
-	wantError(t, checkAPI(old, with("D bool; A int; B struct{ C, E int }")), "")
-	wantError(t, checkAPI(old, with("A, C int; B struct{}")), "V: changed")
+	wantError(t, checkAPI(old, with("D bool; A int; B struct{ C, E int }"), []string{"."}), "")
+	wantError(t, checkAPI(old, with("A, C int; B struct{}"), []string{"."}), "V: changed")
 }
 
 func TestPlatforms(t *testing.T) {
@@ -77,9 +77,9 @@ func TestAliasedTypesMayMove(t *testing.T) {
 			folder+"/c.go", "package c; type T struct{"+fields+"}")
 	}
 	old := at("internal/c", "N int")
-	wantError(t, checkAPI(old, at("internal/role/c", "N, More int")), "")
-	wantError(t, checkAPI(old, at("internal/role/c", "")), "N: removed")
-	wantError(t, checkAPI(old, at("internal/c", "N string")), "changed from int to string")
+	wantError(t, checkAPI(old, at("internal/role/c", "N, More int"), []string{"./a"}), "")
+	wantError(t, checkAPI(old, at("internal/role/c", ""), []string{"./a"}), "N: removed")
+	wantError(t, checkAPI(old, at("internal/c", "N string"), []string{"./a"}), "changed from int to string")
 }
 
 func TestLines(t *testing.T) {
@@ -108,18 +108,12 @@ func TestLines(t *testing.T) {
 	}
 }
 
-func TestExports(t *testing.T) {
-	const released = "package a; func Old() {}; "
-	old := module(t, "a/a.go", released)
-	for _, c := range []struct{ file, text, want string }{
-		{"a/new.go", "package a; func New() {}", "a.New is new"},
-		{"a/new.go", "package a; const New = 1", "a.New is new"},
-		{"a/new.go", "package a; type New int; func f(New) {}", "a.New is new"},
-		{"a/new.go", "package a; type New int; func Used() New { return 0 }", ""},
-		{"engine/new.go", "package engine; func New() {}", ""},
-		{"a/internal/c/new.go", "package c; func New() {}", ""},
-	} {
-		current := module(t, "a/a.go", released, c.file, c.text, "b/b.go", "package b; var _ = a.Used")
-		wantError(t, checkExports(old, current), c.want)
+func TestOnlyTheNamedPackagesMustStay(t *testing.T) {
+	with := func(folder string) string {
+		return module(t, "a/a.go", `package a; import "example.com/m/`+folder+`"; func F(c.T) {}`,
+			folder+"/c.go", "package c; type T int")
 	}
+	old, current := with("c"), with("internal/c")
+	wantError(t, checkAPI(old, current, []string{"./a"}), "")
+	wantError(t, checkAPI(old, current, []string{"./a", "./c"}), "c")
 }

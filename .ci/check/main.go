@@ -1,7 +1,6 @@
 // Command check runs the checks of CI that need more than a shell:
 //
-//	check api OLD NEW              the module in NEW keeps the exported Go API of the one in OLD
-//	check exports OLD NEW          other packages need the exported names that NEW has added to OLD
+//	check api OLD NEW PACKAGE…     these packages of the module in NEW keep the exported names that they have in OLD
 //	check lines DIR COMMIT         the Go lines in DIR that COMMIT does not have are short and do one thing
 //	check platforms DIR OS/ARCH…   the programs in DIR/cmd type-check for these platforms
 //	check skips ALLOWED LOG…       each test that a log of go test -v skips has run in another
@@ -24,9 +23,7 @@ func run(args []string) error {
 	if len(args) >= 3 {
 		switch args[0] {
 		case "api":
-			return checkAPI(args[1], args[2])
-		case "exports":
-			return checkExports(args[1], args[2])
+			return checkAPI(args[1], args[2], args[3:])
 		case "lines":
 			return checkLines(args[1], args[2])
 		case "platforms":
@@ -35,5 +32,6 @@ func run(args []string) error {
 			return checkSkips(args[1], args[2:])
 		}
 	}
-	return errors.New("usage: check api|exports OLD NEW | lines DIR COMMIT | platforms DIR OS/ARCH… | skips ALLOWED LOG…")
+	return errors.New(
+		"usage: check api OLD NEW PACKAGE… | lines DIR COMMIT | platforms DIR OS/ARCH… | skips ALLOWED LOG…")
 }

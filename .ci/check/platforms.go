@@ -24,10 +24,10 @@ func checkPlatforms(dir string, platforms []string) error {
 }
 
 // load returns the packages of a pattern, and the errors of these and their dependencies.
-func load(cfg *packages.Config, pattern string) ([]*packages.Package, error) {
-	all, err := packages.Load(cfg, pattern)
+func load(cfg *packages.Config, patterns ...string) ([]*packages.Package, error) {
+	all, err := packages.Load(cfg, patterns...)
 	if err == nil && len(all) == 0 {
-		err = fmt.Errorf("%s has no packages %s", cfg.Dir, pattern)
+		err = fmt.Errorf("%s has no packages %s", cfg.Dir, patterns)
 	}
 	for p := range packages.Postorder(all) {
 		for _, problem := range p.Errors {
