@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"reflect"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -14,6 +15,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/query/eval"
 	"github.com/ringctl/ringctl/engine/internal/query/querytest"
 	"github.com/ringctl/ringctl/engine/internal/query/tags"
+	"github.com/ringctl/ringctl/engine/internal/support/gap"
 	"github.com/ringctl/ringctl/internal/spans/traceql"
 	"github.com/ringctl/ringctl/internal/testing/script"
 )
@@ -114,7 +116,8 @@ func TestFailingSourceMakesTagsPartial(t *testing.T) {
 		t.Fatal(err)
 	}
 	got, err := tags.Keys(ctx, sources, tags.Request{})
-	if err != nil || !reflect.DeepEqual(got.Scopes, want.Scopes) || !reflect.DeepEqual(got.Partial, []string{"block 7: gone"}) {
+	if err != nil || !reflect.DeepEqual(got.Scopes, want.Scopes) ||
+		!slices.Equal(gap.Texts(got.Partial), []string{"block 7: gone"}) {
 		t.Errorf("%v %+v", err, got)
 	}
 	values, err := tags.Values(ctx, sources, tags.ValuesRequest{Tag: "resource.service.name"})

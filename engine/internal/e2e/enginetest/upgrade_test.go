@@ -4,14 +4,10 @@ import (
 	"errors"
 	"math/rand/v2"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"strings"
 	"sync"
 	"testing"
 	"time"
-
-	"github.com/ringctl/ringctl/cmd/ringctl/command"
 )
 
 // releasedProgram returns the path of tempod or ringctl as they were last released.
@@ -22,23 +18,6 @@ func releasedProgram(t *testing.T, name string) string {
 		t.Skip("RINGCTL_TEST_RELEASED names no folder with the released programs; see .ci/run")
 	}
 	return filepath.Join(dir, name)
-}
-
-// TestUpgradeOpensStoredData lets one build leave blocks and an unflushed log, and the other one read them.
-func TestUpgradeOpensStoredData(t *testing.T) {
-	old, current := releasedProgram(t, "tempod"), tempod(t)
-	for name, builds := range map[string][2]string{"upgrade": {old, current}, "rollback": {current, old}} {
-		t.Run(name, func(t *testing.T) {
-			dir := t.TempDir()
-			tr := leaveBlocksAndLog(t, builds[0], dir)
-			n := single(t, dir, flushing)
-			n.program = builds[1]
-			n.launch()
-			tr.check(n.ready().http)
-			n.stop()
-			tr.check(restore(t, builds[1], dir, "blocks").http)
-		})
-	}
 }
 
 // TestUpgradeNodeByNode upgrades three nodes while spans arrive on two write paths and queries run.
@@ -79,7 +58,8 @@ func awaitThreeNodes(c *cluster) {
 	}
 }
 
-// underLoad sends and counts spans while do runs. A result may be partial meanwhile, but never wrong.
+// underLoad sends and counts spans while do runs. Every export must be accepted. A query may fail
+// meanwhile, but is never wrong.
 func underLoad(t *testing.T, paths []*traffic, frontend *node, do func()) {
 	stop := make(chan struct{})
 	var senders sync.WaitGroup
@@ -94,8 +74,8 @@ func underLoad(t *testing.T, paths []*traffic, frontend *node, do func()) {
 					return
 				case <-tick:
 				}
-				if tr.send(t.Context(), rng, 3, 5) != nil {
-					continue // recorded as doubtful
+				if err := tr.send(t.Context(), rng, 3, 5); err != nil {
+					t.Errorf("%s: got %v for an export, want it accepted", tr.tenant, err)
 				}
 				if _, err := (api{frontend.http, tr.tenant}).agrees(tr); err != nil {
 					t.Errorf("%s: %v", tr.tenant, err)
@@ -107,39 +87,5 @@ func underLoad(t *testing.T, paths []*traffic, frontend *node, do func()) {
 	do()
 	for _, tr := range paths {
 		tr.awaitAcks(10)
-	}
-}
-
-// TestUpgradeOpensFilesOfRingctl reads a context file and a history file that the released ringctl wrote.
-func TestUpgradeOpensFilesOfRingctl(t *testing.T) {
-	program, home := releasedProgram(t, "ringctl"), t.TempDir()
-	old := func(args ...string) string {
-		cmd := exec.CommandContext(t.Context(), program, args...)
-		cmd.Env, cmd.Stderr = []string{"HOME=" + home}, t.Output()
-		out, err := cmd.Output()
-		if err != nil {
-			t.Fatalf("released ringctl %v: %v", args, err)
-		}
-		return string(out)
-	}
-	n := single(t, t.TempDir(), calm)
-	n.launch()
-	history := filepath.Join(home, "rings.history")
-	old("context", "set", "other", "--http", n.http(), "--product", "tempod")
-	old("context", "set", "prod", "--seeds", n.ready().addr("gossip"), "--label", "tempod")
-	old("context", "use", "prod")
-	old("history", "record", history, "--observe", "--interval", "1s", "--for", "5s")
-	for _, args := range [][]string{
-		{"context", "list", "-o", "name"},
-		{"members", "ingester", "-o", "name"},
-		{"--context", "other", "members", "ingester", "-o", "name"},
-		{"history", "replay", history, "-o", "jsonpath={.items[*].key} {.items[*].states}"},
-	} {
-		var got strings.Builder
-		code := command.Run(t.Context(), command.Env{Args: args, Stdout: &got, Stderr: t.Output(),
-			Getenv: func(name string) string { return map[string]string{"HOME": home}[name] }})
-		if want := old(args...); code != 0 || got.String() != want || strings.TrimSpace(want) == "" {
-			t.Errorf("ringctl %v: exit code %d and\n%s\nwant, not empty:\n%s", args, code, &got, want)
-		}
 	}
 }

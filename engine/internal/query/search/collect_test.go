@@ -2,7 +2,6 @@ package search
 
 import (
 	"encoding/binary"
-	"fmt"
 	"math/rand"
 	"reflect"
 	"slices"
@@ -45,7 +44,7 @@ func TestCollectedIsMerged(t *testing.T) {
 			p.Merge(want, x.clone())
 			if r.Intn(4) == 0 {
 				c.AddGaps(gap.New(gap.Unreadable, "unit %d", i))
-				want.Partial = append(want.Partial, gap.Gap{Text: fmt.Sprint("unit ", i)})
+				want.AddGaps(gap.New(gap.Unreadable, "unit %d", i))
 			}
 			c.Add(x)
 			end := r.Int63n(50)

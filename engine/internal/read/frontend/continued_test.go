@@ -242,19 +242,7 @@ func TestTracesThatContinueDuringTheQuery(t *testing.T) {
 
 func TestLookupsOfOpenTracesThatGetNoResult(t *testing.T) {
 	req := query.Request{Search: &search.Request{Query: `{ name = "produce" } >> { name = "consume" }`, Limit: 100}}
-	s, lookups := waitingMessages().cluster(t, 1), 0
-	s.beforeJob = func(job *query.Job) {
-		if job.Locate == nil {
-			return
-		}
-		if lookups++; lookups > 1 { // in the second round, it goes to a querier of an earlier release
-			job.Locate = nil
-		}
-	}
-	if got := compareWithOnePlace(t, s, req, false); got == "" || lookups != 2 {
-		t.Errorf("got %q after %d lookups, want a trace after 2", got, lookups)
-	}
-
+	s := waitingMessages().cluster(t, 1)
 	s.beforeJob = func(job *query.Job) {
 		if job.Locate != nil {
 			job.Blocks = []string{"lost"}

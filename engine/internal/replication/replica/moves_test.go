@@ -46,6 +46,20 @@ func (m *movingRing) Digest(ctx context.Context, addr string, r *peerpb.DigestRe
 	return m.directPeers.Digest(ctx, addr, r)
 }
 
+func (m *movingRing) Survey(ctx context.Context, addr string, r *peerpb.SurveyRequest) (*peerpb.SurveyResponse, error) {
+	if strings.Contains(m.down, addr) {
+		return nil, errors.New("connection refused")
+	}
+	return m.directPeers.Survey(ctx, addr, r)
+}
+
+func (m *movingRing) Sums(ctx context.Context, addr string, r *peerpb.SumsRequest) (*peerpb.SumsResponse, error) {
+	if strings.Contains(m.down, addr) {
+		return nil, errors.New("connection refused")
+	}
+	return m.directPeers.Sums(ctx, addr, r)
+}
+
 func newMovingRing(t *testing.T, shardSize int) *movingRing {
 	m := &movingRing{directPeers: directPeers{}, t: t, desc: ring.NewDesc()}
 	for n, id := range []string{"a", "b", "c"} {

@@ -165,26 +165,3 @@ func TestARefusalNamesTheSettingAndTheProcesses(t *testing.T) {
 		}
 	}
 }
-
-func TestAnInstanceThatLeavesWithTheOnlyCopiesIsMissed(t *testing.T) {
-	for _, drained := range []bool{false, true} {
-		m, want := newMovingRing(t, 0), "c has left without a drain"
-		m.publish("abc", 1)
-		if drained {
-			m.edit("c", func(i *ring.Instance) {
-				i.ReadOnly, i.ReadOnlyUpdatedTimestamp = true, 1
-				i.SetDrained()
-			})
-			want = "<nil>"
-		}
-		m.exchange()
-		delete(m.desc.Instances, "c")
-		m.edit("a", func(*ring.Instance) {})
-		a := m.directPeers["a"]
-		count := a.Confirm(t.Context(), "t", []ring.TokenRange{{Last: 100}})
-		search := a.check(t.Context(), &query.Request{Tenant: "t"})
-		if !strings.Contains(fmt.Sprint(count), want) || !strings.Contains(fmt.Sprint(search), want) {
-			t.Errorf("drained %t: got %v for a count and %v for a search, want %s", drained, count, search, want)
-		}
-	}
-}

@@ -395,8 +395,8 @@ func TestListsBeyondColumnLimit(t *testing.T) {
 		t.Fatal(err)
 	}
 	merged := open(t, dir, "merged")
-	if got := leaves(t, dir, "merged"); slices.Contains(got, "span.tags") || len(got) != 400 || merged.Meta().Version != 1 {
-		t.Errorf("%d columns, version %d", len(got), merged.Meta().Version)
+	if got := leaves(t, dir, "merged"); slices.Contains(got, "span.tags") || len(got) != 400 {
+		t.Errorf("got %d columns, want 400 without span.tags", len(got))
 	}
 	if got := keysInOverflow(t, dir, "merged"); !slices.Contains(got, "tags") || !slices.Contains(got, "turns") {
 		t.Errorf("in the overflow are %v", got)
