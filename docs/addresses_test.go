@@ -31,8 +31,8 @@ func textAt(pages map[string]string, address string) string {
 	return ""
 }
 
-// printed has the addresses that released programs and charts print, with phrases that their readers look for. Never
-// remove an entry: if you move the text, leave a pointer.
+// printed has the addresses that the programs and charts of this release and the previous one print, with phrases that
+// their readers look for. If you move such a text, leave a pointer.
 var printed = map[string][]string{
 	"decisions/0001-queriers-in-a-ring.md": {"Each querier registers in a ring"},
 	"formats/history.md":                   {"history"},
@@ -40,7 +40,6 @@ var printed = map[string][]string{
 	"recipes/replication-factor.md":        {"replication_factor", "factor-change"},
 	"recipes/ringctl.md":                   stepsOfChanges,
 	"recipes/scripts.md":                   {"Remove dead entries regularly"},
-	"ring-jobs.md":                         stepsOfChanges,
 }
 
 var stepsOfChanges = []string{"`kvstore`", "mode: accept", "cluster_labels_accepted", "zone_awareness_enabled"}

@@ -10,7 +10,7 @@
 //	fmt.Println("send spans to", tempod.Addr("otlp-grpc"))
 //
 // This package and client, with client/model, client/doctor and client/clienttest, are meant for other programs. The
-// packages below engine are the parts of tempod. They stay compatible, but a program should not need them.
+// parts of tempod are below engine/internal.
 //
 // # Where a span goes
 //
@@ -20,6 +20,5 @@
 //
 // # Layers
 //
-// README.md in this directory sorts the packages below engine by layer. The table in internal/testing/layers lists what each
-// package may import.
+// docs/architecture.md lists the folders below engine/internal, with the job of each and the order of their imports.
 package engine
