@@ -11,13 +11,13 @@ import (
 )
 
 // audit writes one line per changed entry to the audit log.
-func (o *changeOptions) audit(r *client.Result, command string, failure error) error {
+func (f *factory) audit(r *client.Result, command, reason string, forced bool, failure error) error {
 	outcome := fmt.Sprintf("converged on %d of %d", r.Converged, r.Total)
 	if failure != nil {
 		outcome = failure.Error()
 	}
-	e := o.auditEntry(command, o.reason)
-	e.Forced, e.Outcome = o.force, outcome
+	e := f.auditEntry(command, reason)
+	e.Forced, e.Outcome = forced, outcome
 	var entries []settings.Entry
 	for _, s := range r.Plan.Steps {
 		if !s.Skip {
@@ -29,7 +29,7 @@ func (o *changeOptions) audit(r *client.Result, command string, failure error) e
 	if len(entries) == 0 {
 		return nil
 	}
-	return o.dirs.Audit(entries...)
+	return f.dirs.Audit(entries...)
 }
 
 // auditEntry returns an entry with the time and the origin of a change.

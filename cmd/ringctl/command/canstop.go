@@ -76,11 +76,6 @@ lease then gets the new duration, and remains even if the stop is refused.`,
 		unused("kafka-config"))
 }
 
-func addStrictFlag(c *cobra.Command, strict *bool) {
-	c.Flags().BoolVar(strict, "strict", false,
-		"also refuse if a setting lets queries miss data or background work would pause")
-}
-
 func (o *canStopOptions) run(ctx context.Context, args []string) error {
 	switch {
 	case len(args) == 0 && len(o.Zones) == 0:

@@ -3,7 +3,6 @@ package command
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -11,20 +10,21 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ringctl/ringctl/client"
-	"github.com/ringctl/ringctl/client/model"
 )
 
 // changeOptions belong to commands that change a ring: they show a plan, confirm it, apply it and write the audit log.
 type changeOptions struct {
-	*factory
-	command            string // for the audit log
-	dryRun, yes, force bool
-	noWait             bool
-	ignoreNotFound     bool
-	confirm, reason    string
-	wait               time.Duration
-	// byAge is true if the instances are selected by the age of their heartbeats.
-	byAge bool
+	confirmOptions
+	command        string // for the audit log
+	dryRun, force  bool
+	noWait         bool
+	ignoreNotFound bool
+	reason         string
+	wait           time.Duration
+}
+
+func newChangeOptions(f *factory) changeOptions {
+	return changeOptions{confirmOptions: confirmOptions{factory: f}}
 }
 
 func (o *changeOptions) addFlags(c *cobra.Command) {
@@ -105,21 +105,16 @@ func (o *changeOptions) confirmAndApply(ctx context.Context, cl *client.Client, 
 func (o *changeOptions) applyConfirmed(ctx context.Context, cl *client.Client, p *client.Plan) (*client.Result, error) {
 	res, err := cl.Apply(ctx, p, o.applyOptions())
 	if res != nil {
-		if auditErr := o.audit(res, o.command, err); auditErr != nil {
-			o.out.message("warning: the change was made but could not be written to the audit log: %v", auditErr)
-		}
+		o.logChange(res, err)
 	}
 	return res, err
 }
 
-// checkWritable refuses changes through a read-only context.
-func (f *factory) checkWritable(action client.Action) error {
-	if !f.cluster.context.ReadOnly {
-		return nil
+// logChange writes a change that was made to the audit log.
+func (o *changeOptions) logChange(res *client.Result, failure error) {
+	if err := o.audit(res, o.command, o.reason, o.force, failure); err != nil {
+		o.out.message("warning: the change was made but could not be written to the audit log: %v", err)
 	}
-	name := f.cluster.contextName
-	return &model.Error{Code: model.CodeRefused, Op: string(action), Err: fmt.Errorf("context %s is read-only", name),
-		Hint: "ringctl context set " + name + " --read-only=false allows changes"}
 }
 
 func (o *changeOptions) applyOptions() client.ApplyOptions {

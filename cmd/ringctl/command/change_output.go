@@ -3,6 +3,7 @@ package command
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
@@ -36,4 +37,34 @@ func resultDocument(r *client.Result) *render.Document {
 			fmt.Sprintf("%d/%d", r.Converged, r.Total))
 	}
 	return d
+}
+
+// showPlan prints the steps and checks of a plan as messages.
+func (o *changeOptions) showPlan(p *client.Plan) {
+	if !o.out.format.ForPeople() {
+		return
+	}
+	if len(p.Steps) == 0 {
+		o.out.message("%s: nothing to do", p.Action)
+	}
+	for _, s := range p.Steps {
+		action, ring := cmp.Or(s.Action, p.Action), cmp.Or(s.Ring, p.Ring)
+		switch {
+		case s.Skip:
+			o.out.message("%s %s in %s: nothing to do (%s)", action, s.ID, ring, s.Before)
+		case s.Ring != "":
+			o.out.message("%s %s in %s (%s)", action, s.ID, ring, s.Before)
+		default:
+			o.out.message("%s %s in %s (%s)\n  now:  %s\n  then: %s", action, s.ID, ring, p.Key, s.Before, s.After)
+		}
+	}
+	for _, ch := range p.Checks {
+		tone := map[client.CheckLevel]render.Tone{client.Pass: render.Good, client.Warn: render.Warn, client.Refuse: render.Bad, client.Block: render.Bad}[ch.Level]
+		where := ""
+		if ch.ID != "" && slices.ContainsFunc(p.Steps, func(s client.Step) bool { return s.ID != p.Steps[0].ID }) {
+			where = ch.ID + ": "
+		}
+		level := render.Paint(o.out.colorStderr(), tone, string(ch.Level))
+		o.out.message("  [%s] %s: %s%s", level, ch.Name, where, o.out.asTyped(ch.Text))
+	}
 }

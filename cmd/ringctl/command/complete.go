@@ -2,88 +2,16 @@ package command
 
 import (
 	"context"
-	"io"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/ops/resolve"
 )
-
-// bashWords replaces the package bash-completion where it is not installed: it splits the line at spaces.
-const bashWords = `if ! declare -F _get_comp_words_by_ref >/dev/null; then
-    _get_comp_words_by_ref() {
-        local line="${COMP_LINE:0:COMP_POINT}"
-        read -ra words <<<"$line"
-        [[ "$line" == *[[:space:]] ]] && words+=("")
-        cword=$((${#words[@]} - 1))
-        cur="${words[cword]}"
-        prev="${words[cword - 1]}"
-    }
-fi
-
-`
-
-func newCompletionCommand(f *factory) *cobra.Command {
-	shells := []string{"bash", "zsh", "fish", "powershell"}
-	return withRules(&cobra.Command{
-		Use:   "completion " + strings.Join(shells, "|"),
-		Short: "Print a shell completion script",
-		Long: `Print a completion script for a shell. Names of rings, instances, partitions and owners are read from the cluster, with a timeout of
-two seconds.`,
-		Example:   "  source <(ringctl completion bash)\n  ringctl completion zsh > \"${fpath[1]}/_ringctl\"\n  ringctl completion fish > ~/.config/fish/completions/ringctl.fish",
-		Args:      cobra.MatchAll(matchUsage, cobra.OnlyValidArgs),
-		ValidArgs: shells,
-		RunE: func(c *cobra.Command, args []string) error {
-			root, out := c.Root(), f.env.Stdout
-			switch args[0] {
-			case "bash":
-				if _, err := io.WriteString(out, bashWords); err != nil {
-					return err
-				}
-				return root.GenBashCompletionV2(out, true)
-			case "zsh":
-				return root.GenZshCompletion(out)
-			case "fish":
-				return root.GenFishCompletion(out, true)
-			default:
-				return root.GenPowerShellCompletionWithDesc(out)
-			}
-		},
-	}, unused(clusterFlags), unused(formatFlags))
-}
-
-// completeFlags registers completions for the values of flags, unless a command has registered its own.
-func completeFlags(f *factory, root *cobra.Command) {
-	byName := map[string]cobra.CompletionFunc{
-		"context": f.completeContexts, "from": f.completeGossip, "product": fixed(model.Products()...),
-		"output": fixed("table", "wide", "json", "yaml", "name", "csv", "jsonpath=", "go-template="),
-		"color":  fixed("auto", "always", "never"), "zone-aware": fixed("auto", "true", "false"),
-		"extend-writes": fixed("auto", "true", "false"),
-		"state":         completeList(fixed(instanceStates()...)), "zone": completeList(f.completeZones), "lose-zone": completeList(f.completeZones),
-		"lose": completeList(f.completeInstances), "remove": completeList(f.completeInstances),
-		"sort": fixed("id", "age", "zone", "state", "ownership", "tokens"), "fail-on": fixed("warning", "critical", "never"),
-		"format": fixed("nagios", "prometheus"), "allow": fixed("ok", "warning"), "by": fixed("auto", "zone", "member"), "for": f.completeConditions,
-	}
-	var register func(c *cobra.Command)
-	register = func(c *cobra.Command) {
-		c.LocalFlags().VisitAll(func(flag *pflag.Flag) {
-			_, known := c.GetFlagCompletionFunc(flag.Name)
-			if t := flag.Value.Type(); !known && byName[flag.Name] != nil && t != "bool" && t != "duration" {
-				_ = c.RegisterFlagCompletionFunc(flag.Name, byName[flag.Name])
-			}
-		})
-		for _, sub := range c.Commands() {
-			register(sub)
-		}
-	}
-	register(root)
-}
 
 func fixed(values ...string) cobra.CompletionFunc {
 	return cobra.FixedCompletions(values, cobra.ShellCompDirectiveNoFileComp)
@@ -187,13 +115,6 @@ func (f *factory) completeMembers(c *cobra.Command, args []string, _ string) ([]
 // completeInstances completes a flag with instances of the ring that is the first argument, or of any ring.
 func (f *factory) completeInstances(c *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 	return f.namesFromCluster(c, func(s *model.Snapshot) []string { return instanceNames(s, first(args), nil) })
-}
-
-func first(args []string) string {
-	if len(args) == 0 {
-		return ""
-	}
-	return args[0]
 }
 
 // completeZones completes the zones of the ring that is the first argument, or of all rings.

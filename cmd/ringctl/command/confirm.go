@@ -2,7 +2,6 @@ package command
 
 import (
 	"bufio"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,41 +10,19 @@ import (
 
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/cmd/ringctl/render"
 )
 
-// showPlan prints the steps and checks of a plan as messages.
-func (o *changeOptions) showPlan(p *client.Plan) {
-	if !o.out.format.ForPeople() {
-		return
-	}
-	if len(p.Steps) == 0 {
-		o.out.message("%s: nothing to do", p.Action)
-	}
-	for _, s := range p.Steps {
-		action, ring := cmp.Or(s.Action, p.Action), cmp.Or(s.Ring, p.Ring)
-		switch {
-		case s.Skip:
-			o.out.message("%s %s in %s: nothing to do (%s)", action, s.ID, ring, s.Before)
-		case s.Ring != "":
-			o.out.message("%s %s in %s (%s)", action, s.ID, ring, s.Before)
-		default:
-			o.out.message("%s %s in %s (%s)\n  now:  %s\n  then: %s", action, s.ID, ring, p.Key, s.Before, s.After)
-		}
-	}
-	for _, ch := range p.Checks {
-		tone := map[client.CheckLevel]render.Tone{client.Pass: render.Good, client.Warn: render.Warn, client.Refuse: render.Bad, client.Block: render.Bad}[ch.Level]
-		where := ""
-		if ch.ID != "" && slices.ContainsFunc(p.Steps, func(s client.Step) bool { return s.ID != p.Steps[0].ID }) {
-			where = ch.ID + ": "
-		}
-		level := render.Paint(o.out.colorStderr(), tone, string(ch.Level))
-		o.out.message("  [%s] %s: %s%s", level, ch.Name, where, o.out.asTyped(ch.Text))
-	}
+// confirmOptions are the flags that confirm a change without a prompt.
+type confirmOptions struct {
+	*factory
+	yes     bool
+	confirm string
+	// byAge is true if the instances are selected by the age of their heartbeats.
+	byAge bool
 }
 
 // askToConfirm requires the confirmation that the danger of the plan calls for, from a flag or at the terminal.
-func (o *changeOptions) askToConfirm(ctx context.Context, p *client.Plan) error {
+func (o *confirmOptions) askToConfirm(ctx context.Context, p *client.Plan) error {
 	op := string(p.Action) + " " + planSubject(p)
 	switch {
 	case o.yes && o.confirm == "" && o.byAge && p.IsRoutine(): // a job cannot know the number of instances
@@ -61,7 +38,7 @@ func (o *changeOptions) askToConfirm(ctx context.Context, p *client.Plan) error 
 }
 
 // askToType confirms a dangerous change by a text, from --confirm or at the terminal.
-func (o *changeOptions) askToType(ctx context.Context, op, want string) error {
+func (o *confirmOptions) askToType(ctx context.Context, op, want string) error {
 	flag := "--confirm=" + want
 	switch {
 	case o.confirm == want:
@@ -77,7 +54,7 @@ func (o *changeOptions) askToType(ctx context.Context, op, want string) error {
 }
 
 // askAtTerminal prompts for a confirmation. Without a terminal, its error names the flag that replaces the prompt.
-func (o *changeOptions) askAtTerminal(ctx context.Context, op, flag, prompt string, confirms func(string) bool) error {
+func (o *confirmOptions) askAtTerminal(ctx context.Context, op, flag, prompt string, confirms func(string) bool) error {
 	refused := &model.Error{Code: model.CodeConfirm, Op: op, Err: errors.New("not confirmed, nothing was changed")}
 	if !o.env.StdinTerminal {
 		refused.Hint = "add " + flag + " (or --dry-run to run only the checks)"
@@ -104,15 +81,15 @@ func planSubject(p *client.Plan) string {
 }
 
 // prompt reads one line from the terminal, or returns when ctx ends.
-func (o *changeOptions) prompt(ctx context.Context, text string) (string, error) {
-	fmt.Fprint(o.env.Stderr, text)
+func (f *factory) prompt(ctx context.Context, text string) (string, error) {
+	fmt.Fprint(f.env.Stderr, text)
 	type line struct {
 		text string
 		err  error
 	}
 	got := make(chan line, 1)
 	go func() { // ends with the process: a read from a terminal cannot be interrupted
-		text, err := bufio.NewReader(o.env.Stdin).ReadString('\n')
+		text, err := bufio.NewReader(f.env.Stdin).ReadString('\n')
 		got <- line{strings.TrimSpace(text), err}
 	}()
 	select {

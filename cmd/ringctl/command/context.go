@@ -2,12 +2,10 @@ package command
 
 import (
 	"cmp"
-	"errors"
 	"strings"
 
 	"github.com/spf13/cobra"
 
-	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
 	"github.com/ringctl/ringctl/cmd/ringctl/settings"
@@ -20,7 +18,6 @@ func newContextCommand(f *factory) *cobra.Command {
 --seeds, --http or --context is given. Contexts are stored in ` + "`$XDG_CONFIG_HOME/ringctl/config.yaml`" + `. A read-only context refuses
 every change.`,
 		Example: "  ringctl context set prod --seeds dns+gossip.tempo.svc:7946 --label prod --product tempo --read-only\n  ringctl context use prod\n  ringctl context list",
-		Args:    unknownCommand,
 		RunE:    func(c *cobra.Command, _ []string) error { return c.Help() },
 		// Only the output flags are parsed, so that these commands can repair a broken context file.
 		PersistentPreRunE: func(c *cobra.Command, _ []string) error { return cmp.Or(checkFlagUse(c), f.out.parseFlags()) },
@@ -65,7 +62,7 @@ func newContextUseCommand(f *factory) *cobra.Command {
 		Use: "use NAME", Short: "Make a context the current one", ValidArgsFunction: f.completeContexts,
 		Example: "  ringctl context use prod",
 		RunE: func(_ *cobra.Command, args []string) error {
-			return f.editContexts("using context "+args[0], func(file *settings.File) error {
+			return editContexts(f, "using context "+args[0], func(file *settings.File) error {
 				if err := contextExists(file, args[0]); err != nil {
 					return err
 				}
@@ -81,7 +78,7 @@ func newContextRemoveCommand(f *factory) *cobra.Command {
 		Use: "remove NAME", Short: "Remove a context", ValidArgsFunction: f.completeContexts,
 		Example: "  ringctl context remove old",
 		RunE: func(_ *cobra.Command, args []string) error {
-			return f.editContexts("", func(file *settings.File) error {
+			return editContexts(f, "", func(file *settings.File) error {
 				if err := contextExists(file, args[0]); err != nil {
 					return err
 				}
@@ -96,7 +93,7 @@ func newContextRemoveCommand(f *factory) *cobra.Command {
 }
 
 // editContexts loads the context file, changes it and saves it. Only then does it print the message done, if any.
-func (f *factory) editContexts(done string, edit func(*settings.File) error) error {
+func editContexts(f *factory, done string, edit func(*settings.File) error) error {
 	file, err := f.dirs.Load()
 	if err != nil {
 		return err
@@ -109,13 +106,6 @@ func (f *factory) editContexts(done string, edit func(*settings.File) error) err
 	}
 	f.out.message("%s", done)
 	return nil
-}
-
-func contextExists(file *settings.File, name string) error {
-	if _, ok := file.Contexts[name]; ok {
-		return nil
-	}
-	return suggest(&model.Error{Code: model.CodeNotFound, Op: "context " + name, Err: errors.New("not found"), Hint: "ringctl context list shows the contexts"}, name, file.Names())
 }
 
 func newContextSetCommand(f *factory) *cobra.Command {
@@ -133,7 +123,7 @@ the current one.`,
 			if err := f.cluster.checkValues(); err != nil {
 				return err
 			}
-			return f.editContexts("context "+args[0]+" saved to "+f.dirs.Path(), func(file *settings.File) error {
+			return editContexts(f, "context "+args[0]+" saved to "+f.dirs.Path(), func(file *settings.File) error {
 				x := file.Contexts[args[0]]
 				changed, err := updateTraces(c.Flags(), &x.Traces)
 				if err != nil {
@@ -155,40 +145,4 @@ the current one.`,
 	c.Flags().BoolVar(&readOnly, "read-only", false, "refuse every change through this context")
 	addTraceFlags(c.Flags(), &settings.Traces{}, "")
 	return withRules(c, unused(formatFlags), unused("context from"))
-}
-
-// updateContext copies the given flags to a context, and reports whether there are any.
-func (c *connection) updateContext(cmd *cobra.Command, x *settings.Context) bool {
-	changed := false
-	where := func() { x.Seeds, x.HTTP, x.Kube, x.Etcd, x.Consul = c.seeds, c.http, c.kube, c.etcd, c.consul }
-	for name, set := range map[string]func(){
-		"seeds": where, "http": where, "kube": where, "namespace": where, "etcd": where, "consul": where,
-		"kv-prefix":                func() { x.KVPrefixes = c.kvPrefixes },
-		"rf":                       func() { x.ReplicationFactor = c.replicationFactor },
-		"zone-aware":               func() { x.ZoneAware, _ = parseSwitch("zone-aware", c.zoneAware) }, // checked by the caller
-		"extend-writes":            func() { x.ExtendWrites, _ = parseSwitch("extend-writes", c.extendWrites) },
-		"http-port":                func() { x.HTTPPorts = c.httpPorts },
-		"assume-ready":             func() { x.AssumeReady = c.assumeReady },
-		"lease-store":              func() { x.LeaseStore = c.leaseStore },
-		"kafka-config":             func() { x.KafkaConfig = c.kafkaConfig },
-		"kube-selector":            func() { x.KubeSelector = c.kubeSelector },
-		"label":                    func() { x.Label = c.label },
-		"product":                  func() { x.Product = c.product },
-		"timeout":                  func() { x.Timeout = settings.Duration(c.timeout) },
-		"heartbeat-timeout":        func() { x.HeartbeatTimeout = settings.Duration(c.heartbeatTimeout) },
-		"tls":                      func() { x.TLS.Enabled = c.tls.Enabled },
-		"tls-ca":                   func() { x.TLS.CA = c.tls.CA },
-		"tls-cert":                 func() { x.TLS.Cert = c.tls.Cert },
-		"tls-key":                  func() { x.TLS.Key = c.tls.Key },
-		"tls-server-name":          func() { x.TLS.ServerName = c.tls.ServerName },
-		"tls-insecure-skip-verify": func() { x.TLS.Insecure = c.tls.Insecure },
-		"tls-cluster-secret":       func() { x.TLS.SecretFile = c.tls.SecretFile },
-		"tls-kube-secret":          func() { x.TLS.KubeSecret = c.tls.KubeSecret },
-	} {
-		if cmd.Flags().Changed(name) {
-			set()
-			changed = true
-		}
-	}
-	return changed
 }

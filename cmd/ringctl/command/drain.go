@@ -26,7 +26,7 @@ type drainOptions struct {
 }
 
 func newDrainCommand(f *factory, ring *string) *cobra.Command {
-	o := drainOptions{changeOptions: changeOptions{factory: f}}
+	o := drainOptions{changeOptions: newChangeOptions(f)}
 	c := &cobra.Command{
 		Use:   "drain PARTITION",
 		Short: "Scale down a partition step by step",
@@ -76,7 +76,7 @@ func (o *drainOptions) run(ctx context.Context) error {
 			o.Ring = o.namesIn(s).ring(o.Ring)
 		}
 	}
-	o.Force, o.BuiltAt = o.force, o.dirs.Mark(o.markName())
+	o.Force, o.BuiltAt = o.force, o.dirs.Mark(o.drainMark(o.Ring, o.Partition))
 	if o.follow > 0 && !o.dryRun {
 		return o.followDrain(ctx, cl)
 	}
@@ -105,18 +105,13 @@ func (o *drainOptions) takeLease(ctx context.Context, cl *client.Client) (releas
 	return o.keepLease(ctx, h, err)
 }
 
-// markName identifies the drain among the marks of this user.
-func (o *drainOptions) markName() string {
-	return fmt.Sprintf("drain %q %q %d", o.cluster.selectingFlags(), o.Ring, o.Partition)
-}
-
 // remember saves since when blocks contain the data, which the cluster does not record.
 func (o *drainOptions) remember(s *client.DrainStatus) {
 	if s == nil || o.dryRun || s.BuiltAt.Equal(o.BuiltAt) {
 		return
 	}
 	o.BuiltAt = s.BuiltAt
-	if err := o.dirs.SetMark(o.markName(), s.BuiltAt); err != nil {
+	if err := o.dirs.SetMark(o.drainMark(o.Ring, o.Partition), s.BuiltAt); err != nil {
 		o.out.message("warning: the next call waits for the queriers again, so use --follow: %v", err)
 	}
 }
@@ -196,4 +191,22 @@ func drainDocument(s *client.DrainStatus) *render.Document {
 	t := &render.Table{Columns: []render.Column{{Title: "PARTITION", Right: true}, {Title: "STATE"}, {Title: "SINCE"}, {Title: "LOCKED"}, {Title: "OWNERS"}, {Title: "SAFE"}, {Title: "NEXT"}}}
 	t.Add(s.Partition, s.State, model.FormatTime(s.Since), document.YesNo(s.Locked), strings.Join(s.Owners, ","), document.YesNo(s.Safe), s.Next)
 	return &render.Document{Kind: "DrainStatus", Data: s, Table: t, Names: []string{strconv.Itoa(int(s.Partition))}}
+}
+
+// keepLease renews a lease until release is called. It takes the results of the request for the lease: if the cluster
+// has no store for it, the command continues with a warning.
+func (o *drainOptions) keepLease(ctx context.Context, h *client.Hold, err error) (release func(), _ error) {
+	switch {
+	case errors.Is(err, client.ErrNoLeaseStore):
+		o.out.message("warning: %v; other callers do not see this step\nhint: %s", err, model.HintOf(err))
+		return func() {}, nil
+	case err != nil:
+		return nil, err
+	}
+	end := h.Keep(ctx)
+	return func() {
+		if err := end(); err != nil {
+			o.out.message("warning: the lease remains until it expires: %v", err)
+		}
+	}, nil
 }

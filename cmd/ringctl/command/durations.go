@@ -41,3 +41,15 @@ func (d *duration) Set(text string) error {
 	*d = duration(parsed)
 	return nil
 }
+
+// parseTime reads the time or the age in a flag; the zero time is returned for "".
+func parseTime(flag, text string, now time.Time) (time.Time, error) {
+	if text == "" {
+		return time.Time{}, nil
+	}
+	t, err := humanize.ParseTime(text, now)
+	if err != nil {
+		return t, usageError("invalid --%s %q: %w", flag, text, err)
+	}
+	return t, nil
+}

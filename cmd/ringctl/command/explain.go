@@ -13,9 +13,10 @@ import (
 	"github.com/ringctl/ringctl/internal/ops/resolve"
 )
 
-func newExplainCommand(f *factory) *cobra.Command {
+func newExplainCommand(f *factory, unknownCommand cobra.PositionalArgs) *cobra.Command {
 	c := &cobra.Command{
-		Use: "explain", Short: "Explain a finding, the quorum of a ring, an instance, or a partition", Args: ruleOrNone,
+		Use: "explain", Short: "Explain a finding, the quorum of a ring, an instance, or a partition",
+		Args: ruleOr(unknownCommand),
 		Example: "  ringctl explain zone-down\n  ringctl explain quorum ingester\n  ringctl explain member ingester-3\n" +
 			"  ringctl explain partition 3",
 		ValidArgsFunction: fixed(ruleIDs()...),
@@ -23,7 +24,7 @@ func newExplainCommand(f *factory) *cobra.Command {
 			if len(args) == 0 {
 				return c.Help()
 			}
-			return f.explainFinding(args[0])
+			return explainFinding(f, args[0])
 		},
 	}
 	c.AddCommand(
@@ -32,25 +33,25 @@ func newExplainCommand(f *factory) *cobra.Command {
 			Use: "quorum [RING]", Short: "Explain how many replicas a key has, needs, and can lose",
 			ValidArgsFunction: f.completeRings,
 			Example:           "  ringctl explain quorum ingester\n  ringctl explain quorum ingester --rf 3 --zone-aware=true",
-			RunE:              func(c *cobra.Command, args []string) error { return f.explain(c.Context(), args, explainQuorum) },
+			RunE:              func(c *cobra.Command, args []string) error { return explain(c.Context(), f, args, explainQuorum) },
 		},
 		&cobra.Command{
 			Use: "member [RING] MEMBER", Short: "Explain whether an instance counts for reads and writes",
 			ValidArgsFunction: f.completeRingMembers,
 			Example:           "  ringctl explain member ingester ingester-3",
-			RunE:              func(c *cobra.Command, args []string) error { return f.explain(c.Context(), args, explainMember) },
+			RunE:              func(c *cobra.Command, args []string) error { return explain(c.Context(), f, args, explainMember) },
 		},
 		&cobra.Command{
 			Use: "partition PARTITION [RING]", Short: "Explain what the state of a partition means for reads and writes", ValidArgsFunction: f.completePartitions,
 			Example: "  ringctl explain partition 3",
-			RunE:    func(c *cobra.Command, args []string) error { return f.explain(c.Context(), args, explainPartition) },
+			RunE:    func(c *cobra.Command, args []string) error { return explain(c.Context(), f, args, explainPartition) },
 		},
 	)
 	return withRules(c, own(unused(clusterFlags)), unused("kafka-config"))
 }
 
 // explain prints the explanation that build makes of a snapshot and the arguments.
-func (f *factory) explain(ctx context.Context, args []string,
+func explain(ctx context.Context, f *factory, args []string,
 	build func(namer, []string) (*document.Explanation, error)) error {
 	o := showOptions{factory: f}
 	return o.show(ctx, func(s *model.Snapshot) (*render.Document, error) {

@@ -118,3 +118,5 @@ func firstGiven(c *cobra.Command, flags string) string {
 	}
 	return ""
 }
+
+func among(words, word string) bool { return slices.Contains(strings.Fields(words), word) }

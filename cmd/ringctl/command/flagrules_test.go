@@ -18,7 +18,7 @@ import (
 // TestContextSavesOrRefuses passes each flag that describes a cluster to context set.
 func TestContextSavesOrRefuses(t *testing.T) {
 	all := pflag.NewFlagSet("", pflag.ContinueOnError)
-	(&connection{env: Env{Plugin: true}}).addFlags(all)
+	newFactory(Env{Plugin: true}).cluster.addFlags(all)
 	values := map[string]string{"bool": "true", "duration": "7s", "product": "loki", "zone-aware": "true", "lease-store": "etcd://localhost:7",
 		"etcd": "localhost:7", "consul": "localhost:7", "extend-writes": "true"}
 	all.VisitAll(func(f *pflag.Flag) {

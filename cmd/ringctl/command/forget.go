@@ -14,7 +14,6 @@ import (
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
-	"github.com/ringctl/ringctl/internal/ops/resolve"
 	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
@@ -28,7 +27,7 @@ type forgetOptions struct {
 }
 
 func newForgetCommand(f *factory) *cobra.Command {
-	o := forgetOptions{changeOptions: changeOptions{factory: f}}
+	o := forgetOptions{changeOptions: newChangeOptions(f)}
 	c := &cobra.Command{
 		Use:   "forget [RING] [MEMBER...]",
 		Short: "Remove dead instances from a ring and verify that they are gone",
@@ -102,19 +101,6 @@ func (o *forgetOptions) run(ctx context.Context, args []string) error {
 		return err
 	}
 	return o.watchForReturn(ctx, cl, p)
-}
-
-// cutAbsent separates the names of absent replicas from other words, because no ring can resolve them.
-func (n namer) cutAbsent(words []string, areNames bool) (absent []ringapi.Absence, rest []string) {
-	if !areNames {
-		return nil, words
-	}
-	absent = slices.DeleteFunc(n.view.Absent(""), func(a ringapi.Absence) bool {
-		return !slices.Contains(words, a.Name) || resolve.IsID(n.view, a.Name)
-	})
-	return absent, slices.DeleteFunc(slices.Clone(words), func(word string) bool {
-		return slices.ContainsFunc(absent, func(a ringapi.Absence) bool { return a.Name == word })
-	})
 }
 
 // requestWithAbsent is request for arguments from which the names of absent replicas were cut.

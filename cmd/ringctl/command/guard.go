@@ -105,7 +105,7 @@ func (o *guardOptions) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	inside, err := o.openInside()
+	inside, err := openInside(o.factory)
 	if err != nil {
 		return err
 	}
@@ -129,5 +129,5 @@ func (o *guardOptions) run(ctx context.Context) error {
 	o.Log.Info("started", "namespace", inside.Name(), "enforce", o.Enforce,
 		"webhook", webhook.Addr().String(), "metrics", status.Addr().String())
 	g := guard.New(o.Config)
-	return g.Serve(ctx, webhook, status, monitor.NewExporter(g, guard.IdleInterval, nil, diagnose))
+	return g.Serve(ctx, webhook, status, monitor.NewExporter(g, guard.IdleInterval, nil, monitor.Diagnose))
 }

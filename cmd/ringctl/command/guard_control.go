@@ -33,11 +33,11 @@ of the cluster.
 The exit code is 1 if a pod would wait forever.`,
 		Example: "  ringctl --kube traces guard preview\n" +
 			"  ringctl --kube traces guard preview ingester-zone-a=1 ingester-zone-b=1 ingester-zone-c=1",
-		RunE: func(c *cobra.Command, args []string) error { return f.previewGuard(c.Context(), args) },
+		RunE: func(c *cobra.Command, args []string) error { return previewGuard(c.Context(), f, args) },
 	}, unused("from"))
 }
 
-func (f *factory) previewGuard(ctx context.Context, args []string) error {
+func previewGuard(ctx context.Context, f *factory, args []string) error {
 	changes := map[string]int{}
 	for _, arg := range args {
 		name, number, scales := strings.Cut(arg, "=")
@@ -49,7 +49,7 @@ func (f *factory) previewGuard(ctx context.Context, args []string) error {
 		}
 		changes[name[strings.LastIndexByte(name, '/')+1:]] = replicas // also statefulset/NAME, as in kubectl
 	}
-	namespace, err := f.guardedNamespace()
+	namespace, err := guardedNamespace(f)
 	if err != nil {
 		return err
 	}
@@ -120,7 +120,7 @@ func newGuardSwitchCommands(f *factory) []*cobra.Command {
 shutdown. The guard still refuses unsafe evictions, and does not let a scale-down delete pods. With
 deletions=enforce, it does not let a rolling update delete pods either.`,
 		RunE: func(c *cobra.Command, _ []string) error {
-			return f.pauseGuard(c.Context(), client.DefaultHolder(),
+			return pauseGuard(c.Context(), f, client.DefaultHolder(),
 				"the guard is paused; to continue, run ringctl guard resume")
 		},
 	}, {
@@ -130,14 +130,14 @@ deletions=enforce, it does not let a rolling update delete pods either.`,
 guard continues where it left off, within half a minute. After a halt, check first that the bucket accepts uploads:
 the other replicas may have the last copies of some recent data.`,
 		RunE: func(c *cobra.Command, _ []string) error {
-			return f.pauseGuard(c.Context(), "", "the guard continues; ringctl status shows its progress")
+			return pauseGuard(c.Context(), f, "", "the guard continues; ringctl status shows its progress")
 		},
 	}, {
 		Use:   "can-uninstall",
 		Short: "Check whether the guard can be removed now",
 		Long: `Check whether a rollout or a scale-down still needs the guard. If so, print the reason and exit with 1. The
 guard's Helm chart runs this check before helm uninstall.`,
-		RunE: func(c *cobra.Command, _ []string) error { return f.checkGuardRemoval(c.Context()) },
+		RunE: func(c *cobra.Command, _ []string) error { return checkGuardRemoval(c.Context(), f) },
 	}}
 	for _, c := range commands {
 		c.Example = "  ringctl --kube traces guard " + c.Use
@@ -146,8 +146,8 @@ guard's Helm chart runs this check before helm uninstall.`,
 	return commands
 }
 
-func (f *factory) pauseGuard(ctx context.Context, by, done string) error {
-	namespace, err := f.guardedNamespace()
+func pauseGuard(ctx context.Context, f *factory, by, done string) error {
+	namespace, err := guardedNamespace(f)
 	if err = cmp.Or(err, f.checkWritable("guard")); err != nil {
 		return err
 	}
@@ -161,8 +161,8 @@ func (f *factory) pauseGuard(ctx context.Context, by, done string) error {
 	return nil
 }
 
-func (f *factory) checkGuardRemoval(ctx context.Context) error {
-	namespace, err := f.guardedNamespace()
+func checkGuardRemoval(ctx context.Context, f *factory) error {
+	namespace, err := guardedNamespace(f)
 	if err != nil {
 		return err
 	}
@@ -179,7 +179,7 @@ func (f *factory) checkGuardRemoval(ctx context.Context) error {
 }
 
 // guardedNamespace returns the namespace that is selected, or else that of this pod.
-func (f *factory) guardedNamespace() (*kube.Cluster, error) {
+func guardedNamespace(f *factory) (*kube.Cluster, error) {
 	platform, err := f.cluster.platform()
 	if cluster, ok := platform.(*kube.Cluster); ok || err != nil {
 		return cluster, err
@@ -187,7 +187,7 @@ func (f *factory) guardedNamespace() (*kube.Cluster, error) {
 	if f.env.Getenv("KUBERNETES_SERVICE_HOST") == "" {
 		return nil, usageError("this command needs --kube with the guard's namespace")
 	}
-	inside, err := f.openInside()
+	inside, err := openInside(f)
 	if err != nil {
 		return nil, err
 	}
@@ -195,7 +195,7 @@ func (f *factory) guardedNamespace() (*kube.Cluster, error) {
 }
 
 // openInside selects the namespace of this pod.
-func (f *factory) openInside() (*kube.Inside, error) {
+func openInside(f *factory) (*kube.Inside, error) {
 	server := net.JoinHostPort(f.env.Getenv("KUBERNETES_SERVICE_HOST"), f.env.Getenv("KUBERNETES_SERVICE_PORT"))
 	inside, err := kube.OpenInside(server, kube.ServiceAccount, f.cluster.kubeSelector)
 	if err == nil {

@@ -2,7 +2,6 @@ package command
 
 import (
 	"fmt"
-	"io"
 	"path"
 	"slices"
 	"strings"
@@ -15,24 +14,6 @@ import (
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
 )
 
-// headlineText returns the headline for the top of a table. Other formats have it as a field, and a table without
-// headers is read by a program.
-func (p *printer) headlineText(h *model.Headline) string {
-	if !p.format.ForPeople() || p.noHeaders {
-		return ""
-	}
-	return document.HeadlineText(h, p.colorStdout(), p.width(p.env.StdoutTerminal))
-}
-
-// headline prints the headline before all notes, so that it is also the first line of a terminal.
-func (p *printer) headline(h *model.Headline) error {
-	_, err := io.WriteString(p.env.Stdout, p.headlineText(h))
-	if p.format.ForPeople() {
-		p.notes(h.Caveats()...)
-	}
-	return err
-}
-
 func newExplainFindingCommand(f *factory) *cobra.Command {
 	return withRules(&cobra.Command{
 		Use: "finding RULE", Short: "Explain a doctor finding and what to do about it",
@@ -40,20 +21,22 @@ func newExplainFindingCommand(f *factory) *cobra.Command {
 left out. The text is part of ringctl, so no cluster is read.`,
 		Example:           "  ringctl explain finding zone-restart\n  ringctl explain zone-restart",
 		ValidArgsFunction: fixed(ruleIDs()...),
-		RunE:              func(_ *cobra.Command, args []string) error { return f.explainFinding(args[0]) },
+		RunE:              func(_ *cobra.Command, args []string) error { return explainFinding(f, args[0]) },
 	}, unused(clusterFlags))
 }
 
-// ruleOrNone accepts the ID of a rule in the place of a subcommand. A word with a dash can only mean a rule.
-func ruleOrNone(c *cobra.Command, args []string) error {
-	if len(args) == 1 && (strings.Contains(args[0], "-") || slices.Contains(ruleIDs(), args[0])) {
-		return nil
+// ruleOr accepts the ID of a rule in the place of a subcommand. A word with a dash can only mean a rule.
+func ruleOr(otherwise cobra.PositionalArgs) cobra.PositionalArgs {
+	return func(c *cobra.Command, args []string) error {
+		if len(args) == 1 && (strings.Contains(args[0], "-") || slices.Contains(ruleIDs(), args[0])) {
+			return nil
+		}
+		return otherwise(c, args)
 	}
-	return unknownCommand(c, args)
 }
 
 // explainFinding prints the page about a rule.
-func (f *factory) explainFinding(id string) error {
+func explainFinding(f *factory, id string) error {
 	rule, err := findRule(id)
 	if err != nil {
 		return err

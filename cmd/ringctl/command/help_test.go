@@ -143,11 +143,10 @@ func TestColors(t *testing.T) {
 		{"never", nil, true, false},
 	}
 	for _, c := range cases {
-		env, _, _ := testEnv()
-		env.Getenv = func(k string) string { return c.env[k] }
-		p := newFactory(env).out
-		p.color = c.flag
-		if got := p.useColor(c.terminal); got != c.want {
+		env, out, _ := testEnv("doctor", "--list", "--color", c.flag)
+		env.Getenv, env.StdoutTerminal = func(k string) string { return c.env[k] }, c.terminal
+		Run(t.Context(), env)
+		if got := strings.Contains(out.String(), "\x1b["); got != c.want {
 			t.Errorf("%+v: got %v", c, got)
 		}
 	}
@@ -168,7 +167,7 @@ func TestPrompts(t *testing.T) {
 	for _, c := range cases {
 		env, _, _ := testEnv()
 		env.Stdin, env.StdinTerminal = strings.NewReader(c.typed), true
-		o := changeOptions{factory: newFactory(env)}
+		o := confirmOptions{factory: newFactory(env)}
 		err := o.askToConfirm(t.Context(), c.plan)
 		if (err == nil) != c.accept || err != nil && model.CodeOf(err) != model.CodeConfirm {
 			t.Errorf("%s, typed %q: %v", c.plan.Danger, c.typed, err)

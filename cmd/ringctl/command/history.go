@@ -15,12 +15,11 @@ import (
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
 	"github.com/ringctl/ringctl/internal/ops/history"
-	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 func newHistoryCommand(f *factory) *cobra.Command {
 	c := &cobra.Command{
-		Use: "history", Short: "Record ring history to a file, list its events, replay it", Args: unknownCommand,
+		Use: "history", Short: "Record ring history to a file, list its events, replay it",
 		Example: "  ringctl history record rings.history\n  ringctl history show rings.history --since 2h\n  ringctl history replay rings.history",
 		RunE:    func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
@@ -84,7 +83,7 @@ func (o *recordOptions) run(ctx context.Context, path string) (err error) {
 }
 
 // openHistory reads a history file with the ring settings of the context and flags.
-func (f *factory) openHistory(ctx context.Context, path string) (iter.Seq2[*model.Snapshot, error], io.Closer, error) {
+func openHistory(ctx context.Context, f *factory, path string) (iter.Seq2[*model.Snapshot, error], io.Closer, error) {
 	cfg, err := f.cluster.config(ctx)
 	if err != nil {
 		return nil, nil, err
@@ -126,7 +125,7 @@ func (o *replayOptions) run(ctx context.Context, path string) error {
 	if err != nil {
 		return err
 	}
-	snapshots, file, err := o.openHistory(ctx, path)
+	snapshots, file, err := openHistory(ctx, o.factory, path)
 	if err != nil {
 		return err
 	}
@@ -188,7 +187,7 @@ func (o *eventsOptions) run(ctx context.Context, path string) error {
 	if !until.IsZero() && since.After(until) {
 		return usageError("--since is after --until, so no event can match")
 	}
-	snapshots, file, err := o.openHistory(ctx, path)
+	snapshots, file, err := openHistory(ctx, o.factory, path)
 	if err != nil {
 		return err
 	}
@@ -206,16 +205,4 @@ func (o *eventsOptions) run(ctx context.Context, path string) error {
 		}
 	}
 	return o.out.print(document.Events(found))
-}
-
-// parseTime reads the time or the age in a flag; the zero time is returned for "".
-func parseTime(flag, text string, now time.Time) (time.Time, error) {
-	if text == "" {
-		return time.Time{}, nil
-	}
-	t, err := humanize.ParseTime(text, now)
-	if err != nil {
-		return t, usageError("invalid --%s %q: %w", flag, text, err)
-	}
-	return t, nil
 }

@@ -33,7 +33,7 @@ func (o *jobOptions) lease() client.LeaseRequest {
 }
 
 func newDrainInstanceCommand(f *factory) *cobra.Command {
-	o := jobOptions{changeOptions: changeOptions{factory: f}}
+	o := jobOptions{changeOptions: newChangeOptions(f)}
 	var undo, leave bool
 	c := &cobra.Command{
 		Use:   "drain [RING] INSTANCE",
@@ -90,7 +90,7 @@ func drainedInstance(names namer, args []string) (req client.InstanceDrainReques
 }
 
 func newRebalanceCommand(f *factory) *cobra.Command {
-	o := jobOptions{changeOptions: changeOptions{factory: f}}
+	o := jobOptions{changeOptions: newChangeOptions(f)}
 	var req client.RebalanceRequest
 	c := &cobra.Command{
 		Use:   "rebalance [RING]",
@@ -169,9 +169,7 @@ func (o *jobOptions) follow(ctx context.Context, cl *client.Client, p *client.Pl
 		next := last
 		switch {
 		case pr.Made != nil:
-			if err := o.audit(pr.Made, o.command, nil); err != nil {
-				o.out.message("warning: the change was made but could not be written to the audit log: %v", err)
-			}
+			o.logChange(pr.Made, nil)
 			s := pr.Made.Plan.Steps[0]
 			o.out.message("%s: %s -> %s", s.ID, s.Before, s.After)
 		case pr.Err != nil:

@@ -4,14 +4,13 @@ import (
 	"context"
 	"errors"
 	"net"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/clienttest"
-	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/cmd/ringctl/settings"
 )
 
 // TestDefaultLabel checks that ringctl finds a cluster without a label, and one with that of tempod, unless a label or
@@ -72,20 +71,24 @@ func TestDefaultLabel(t *testing.T) {
 
 // TestSavedContextsAreSuggested covers a cluster that was saved, but not selected.
 func TestSavedContextsAreSuggested(t *testing.T) {
-	c := &connection{dirs: settings.Dirs{Config: t.TempDir()}}
-	failed := &model.Error{Code: model.CodeNoView, Err: errors.New("refused"), Hint: "check --seeds"}
-	if hint := model.HintOf(c.suggestContexts(failed)); hint != failed.Hint {
-		t.Errorf("without contexts: %s", hint)
+	home := t.TempDir()
+	run := func(args ...string) string {
+		env, _, errs := testEnv(args...)
+		env.Getenv = func(name string) string { return map[string]string{"HOME": home}[name] }
+		env.Dial = func(context.Context, string) (net.Conn, error) { return nil, errors.New("no network") }
+		Run(t.Context(), env)
+		return errs.String()
 	}
-	if err := c.dirs.Save(&settings.File{Contexts: map[string]settings.Context{"prod": {}}}); err != nil {
-		t.Fatal(err)
+	const hint = "--context selects a saved cluster"
+	if got := run("status"); strings.Contains(got, hint) {
+		t.Errorf("without contexts: %s", got)
 	}
-	if hint := model.HintOf(c.suggestContexts(failed)); !strings.Contains(hint, "--context selects a saved cluster: prod") {
-		t.Errorf("with one: %s", hint)
+	writeFile(t, filepath.Join(home, ".config/ringctl/config.yaml"), "contexts: {prod: {}}")
+	if got := run("status"); !strings.Contains(got, hint+": prod") {
+		t.Errorf("with one: %s", got)
 	}
-	c.seeds = []string{"10.0.0.1:7946"}
-	if hint := model.HintOf(c.suggestContexts(failed)); hint != failed.Hint {
-		t.Errorf("with --seeds: %s", hint)
+	if got := run("status", "--seeds", "127.0.0.1:1"); strings.Contains(got, hint) {
+		t.Errorf("with --seeds: %s", got)
 	}
 }
 

@@ -2,11 +2,7 @@ package command
 
 import (
 	"context"
-	"errors"
-	"path"
 	"slices"
-	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -14,72 +10,7 @@ import (
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
 	"github.com/ringctl/ringctl/internal/judge/load"
-	"github.com/ringctl/ringctl/internal/ops/resolve"
-	"github.com/ringctl/ringctl/internal/support/shell"
 )
-
-// selector selects instances that meet all conditions.
-type selector struct {
-	states, zones, match []string
-	olderThan            time.Duration
-}
-
-func (s *selector) addFlags(c *cobra.Command) {
-	c.Flags().StringSliceVar(&s.states, "state", nil, "only instances in these `states`: ACTIVE, LEAVING, PENDING, JOINING, healthy, unhealthy, unknown, future")
-	c.Flags().StringSliceVar(&s.zones, "zone", nil, "only instances in these `zones`")
-	c.Flags().StringSliceVar(&s.match, "match", nil, "only instances whose id matches a shell `pattern`, like 'ingester-1*'")
-	c.Flags().Var(durationValue(&s.olderThan, 0), "older-than", "only instances whose last heartbeat is at least this old")
-}
-
-func (s *selector) empty() bool {
-	return len(s.states) == 0 && len(s.zones) == 0 && len(s.match) == 0 && s.olderThan == 0
-}
-
-// instanceStates are the values of --state: states that an instance reports, and judgements of its heartbeat.
-func instanceStates() []string {
-	return []string{"ACTIVE", "LEAVING", "PENDING", "JOINING", "healthy", "unhealthy", "unknown", "future"}
-}
-
-func (s *selector) validate() error {
-	for _, m := range s.match {
-		if _, err := path.Match(m, ""); err != nil {
-			return usageError("invalid --match %q: %w", m, err)
-		}
-	}
-	for _, st := range s.states {
-		if !slices.ContainsFunc(instanceStates(), func(s string) bool { return strings.EqualFold(s, st) }) {
-			return usageError("invalid --state %q: use %s", st, strings.Join(instanceStates(), ", "))
-		}
-	}
-	return nil
-}
-
-// resolveNames corrects the spelling of zones, and warns about zones and patterns that fit no instance.
-func (s *selector) resolveNames(names namer, ring string) {
-	s.zones = names.zones(ring, s.zones)
-	ids := resolve.IDs(names.view, ring)
-	for _, pattern := range s.match {
-		matches := func(id string) bool {
-			ok, _ := path.Match(pattern, id) // validate has checked it
-			return ok
-		}
-		if !slices.ContainsFunc(ids, matches) {
-			names.warnUnknown("instance for --match", pattern, ids)
-		}
-	}
-}
-
-func (s *selector) selects(i *model.Instance) bool {
-	state := len(s.states) == 0 || slices.ContainsFunc(s.states, func(want string) bool {
-		return strings.EqualFold(want, i.State) || strings.EqualFold(want, string(i.Health))
-	})
-	name := len(s.match) == 0 || slices.ContainsFunc(s.match, func(m string) bool {
-		ok, err := path.Match(m, i.ID)
-		return ok && err == nil
-	})
-	return state && name && (len(s.zones) == 0 || slices.Contains(s.zones, i.Zone)) &&
-		(s.olderThan == 0 || i.Heartbeat.IsZero() || time.Duration(i.HeartbeatAge) >= s.olderThan)
-}
 
 // membersOptions are the flags of ringctl members.
 type membersOptions struct {
@@ -245,43 +176,4 @@ func (o *membersOptions) instances(s *model.Snapshot, args []string) ([]document
 		}
 	}
 	return items, nil
-}
-
-func addShardSizeFlag(c *cobra.Command) {
-	c.Flags().Int("shard-size", 0, "the tenant's shuffle shard size; 0 is the whole ring (default: the current size)")
-}
-
-// givenShardSize returns the value of --shard-size; nil if it is not given.
-func givenShardSize(c *cobra.Command) (*int, error) {
-	size, err := c.Flags().GetInt("shard-size")
-	switch {
-	case err != nil || !c.Flags().Changed("shard-size"):
-		return nil, err
-	case size < 0:
-		return nil, usageError("invalid --shard-size %d: use a number of instances", size)
-	}
-	return &size, nil
-}
-
-// findRing finds an instance ring by name, or returns an error that suggests one.
-func findRing(s *model.Snapshot, name string) (*model.Ring, error) {
-	name, _ = resolve.Ring(s, name)
-	if r, ok := s.Ring(name); ok {
-		return r, nil
-	}
-	e := &model.Error{Code: model.CodeNotFound, Op: "ring " + name, Err: errors.New("not found")}
-	if pr, ok := s.PartitionRing(name); ok {
-		e.Err, e.Hint = errors.New("this is a partition ring"), shell.Join("ringctl", "partitions", pr.Name)
-		return nil, e
-	}
-	if ids := resolve.Find(s, "", name); len(ids) == 1 && resolve.IsID(s, ids[0]) {
-		e.Err, e.Hint = errors.New("this is an instance"), shell.Join("ringctl", "explain", "member", ids[0])
-		return nil, e
-	}
-	if names := ringNames(s); len(names) > 0 {
-		e.Hint = "existing rings: " + strings.Join(names, ", ")
-		return nil, suggest(e, name, names)
-	}
-	e.Hint = s.MissingRings()
-	return nil, e
 }

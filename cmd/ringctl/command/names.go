@@ -8,6 +8,7 @@ import (
 
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 	"github.com/ringctl/ringctl/internal/ops/resolve"
 )
 
@@ -199,4 +200,17 @@ func snapshotFrom(ctx context.Context, cl *client.Client, name string) (*model.S
 		return nil, err
 	}
 	return cl.SnapshotFrom(ctx, node)
+}
+
+// cutAbsent separates the names of absent replicas from other words, because no ring can resolve them.
+func (n namer) cutAbsent(words []string, areNames bool) (absent []ringapi.Absence, rest []string) {
+	if !areNames {
+		return nil, words
+	}
+	absent = slices.DeleteFunc(n.view.Absent(""), func(a ringapi.Absence) bool {
+		return !slices.Contains(words, a.Name) || resolve.IsID(n.view, a.Name)
+	})
+	return absent, slices.DeleteFunc(slices.Clone(words), func(word string) bool {
+		return slices.ContainsFunc(absent, func(a ringapi.Absence) bool { return a.Name == word })
+	})
 }

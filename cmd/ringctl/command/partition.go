@@ -19,7 +19,6 @@ func newPartitionCommand(f *factory) *cobra.Command {
 ACTIVE to INACTIVE, and INACTIVE to ACTIVE. The state of a locked partition cannot change. After each change ringctl
 polls all nodes until they agree.`,
 		Example: "  ringctl partition deactivate 3 --lock --reason 'scale down'\n  ringctl partition unlock 3\n  ringctl partition remove 3 --confirm=3\n  ringctl partition owner remove live-store-zone-a-3 --yes",
-		Args:    unknownCommand,
 		RunE:    func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
 	c.PersistentFlags().StringVar(&ring, "ring", "", "the partition `ring`, if there are several")
@@ -45,7 +44,7 @@ type partitionOptions struct {
 }
 
 func newPartitionEditCommand(f *factory, action client.Action, verb, short string, ring *string) *cobra.Command {
-	o := partitionOptions{changeOptions: changeOptions{factory: f}, PartitionRequest: client.PartitionRequest{Action: action}}
+	o := partitionOptions{changeOptions: newChangeOptions(f), PartitionRequest: client.PartitionRequest{Action: action}}
 	flag := "--yes"
 	if action == client.RemovePartition {
 		flag = "--confirm=3"
@@ -76,9 +75,9 @@ func newPartitionEditCommand(f *factory, action client.Action, verb, short strin
 }
 
 func newOwnerCommand(f *factory, ring *string) *cobra.Command {
-	o := partitionOptions{changeOptions: changeOptions{factory: f}, PartitionRequest: client.PartitionRequest{Action: client.RemoveOwner}}
+	o := partitionOptions{changeOptions: newChangeOptions(f), PartitionRequest: client.PartitionRequest{Action: client.RemoveOwner}}
 	owner := &cobra.Command{
-		Use: "owner", Short: "Change the owners of partitions", Args: unknownCommand,
+		Use: "owner", Short: "Change the owners of partitions",
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
 	remove := &cobra.Command{

@@ -3,9 +3,6 @@ package command
 import (
 	"context"
 	"errors"
-	"strconv"
-	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -14,7 +11,6 @@ import (
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
 	"github.com/ringctl/ringctl/internal/judge/load"
-	"github.com/ringctl/ringctl/internal/ops/resolve"
 	"github.com/ringctl/ringctl/internal/support/shell"
 )
 
@@ -99,31 +95,11 @@ func (o *partitionsOptions) run(ctx context.Context, args []string) error {
 		if err != nil {
 			return nil, err
 		}
-		outlooks := cl.Outlooks(ctx, s, client.OutlookRequest{Marks: builtMarks{o.factory}})
+		outlooks := cl.Outlooks(ctx, s, client.OutlookRequest{Marks: o.Marks()})
 		document.AddOutlooks(d, s, outlooks)
 		d.Notes = document.RemovedPartitions(s, rings, outlooks)
 		return d, nil
 	})
-}
-
-// builtMarks saves since when blocks contain the data of partitions, under the same names as a drain does. The list of
-// partitions, the dashboard and a drain on one machine therefore wait for the same time.
-type builtMarks struct{ *factory }
-
-func (m builtMarks) name(ring string, partition int32) string {
-	drain := drainOptions{changeOptions: changeOptions{factory: m.factory}}
-	drain.Ring, drain.Partition = ring, partition
-	return drain.markName()
-}
-
-// BuiltAt implements [client.BuiltMarks].
-func (m builtMarks) BuiltAt(ring string, partition int32) time.Time {
-	return m.dirs.Mark(m.name(ring, partition))
-}
-
-// SetBuiltAt implements [client.BuiltMarks].
-func (m builtMarks) SetBuiltAt(ring string, partition int32, at time.Time) {
-	_ = m.dirs.SetMark(m.name(ring, partition), at) // without the mark, the next call only waits longer
 }
 
 func (o *partitionsOptions) printLag(ctx context.Context) error {
@@ -146,35 +122,4 @@ func (o *partitionsOptions) printLag(ctx context.Context) error {
 		o.out.notes("the brokers cannot be read from here (see --kafka-config); these are the lags that the consumers last measured")
 	}
 	return o.out.print(document.SpanLog(l))
-}
-
-// findPartitionRings returns the named partition ring, or all of them.
-func findPartitionRings(s *model.Snapshot, args []string) ([]*model.PartitionRing, error) {
-	var out []*model.PartitionRing
-	name, _ := resolve.Ring(s, first(args))
-	for i := range s.PartitionRings {
-		if r := &s.PartitionRings[i]; len(args) == 0 || r.Name == name || r.Key == name {
-			out = append(out, r)
-		}
-	}
-	if len(out) > 0 {
-		return out, nil
-	}
-	if len(args) == 0 {
-		return nil, &model.Error{Code: model.CodeNotFound, Op: "partitions", Err: errors.New("this cluster has no partition ring")}
-	}
-	e := &model.Error{Code: model.CodeNotFound, Op: "partition ring " + args[0], Err: errors.New("not found")}
-	if names := partitionRingNames(s); len(names) > 0 {
-		e.Hint = "existing partition rings: " + strings.Join(names, ", ")
-		return nil, suggest(e, args[0], names)
-	}
-	return nil, e
-}
-
-func parsePartition(s string) (int32, error) {
-	id, err := strconv.ParseInt(s, 10, 32)
-	if err != nil || id < 0 {
-		return 0, usageError("invalid partition number %q", s)
-	}
-	return int32(id), nil
 }

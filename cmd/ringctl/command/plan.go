@@ -183,7 +183,6 @@ func newPlanCommand(f *factory) *cobra.Command {
 		Long: `Collect changes in a file that can be reviewed, apply them together, and undo them. Each change records the state of its entry;
 it is refused if the entry has changed since.`,
 		Example: "  ringctl plan create forget ingester ingester-3 --file night.plan\n  ringctl plan apply night.plan --confirm=1\n  ringctl plan undo night.plan.undo --confirm=1",
-		Args:    unknownCommand,
 		RunE:    func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
 	c.AddCommand(newPlanCreateCommand(f), newPlanApplyCommand(f), newPlanUndoCommand(f))
@@ -198,7 +197,7 @@ type planCreateOptions struct {
 }
 
 func newPlanCreateCommand(f *factory) *cobra.Command {
-	o := planCreateOptions{changeOptions: changeOptions{factory: f}}
+	o := planCreateOptions{changeOptions: newChangeOptions(f)}
 	c := &cobra.Command{
 		Use:   "create ACTION [RING] ID...",
 		Short: "Check a change and add it to a plan file",

@@ -28,7 +28,7 @@ type planApplyOptions struct {
 }
 
 func newPlanApplyCommand(f *factory) *cobra.Command {
-	o := planApplyOptions{changeOptions: changeOptions{factory: f}}
+	o := planApplyOptions{changeOptions: newChangeOptions(f)}
 	c := &cobra.Command{
 		Use: "apply FILE", Short: "Apply a plan file and write the file that undoes it",
 		Long: `Apply the changes of a plan file in order. The whole plan is checked before the first change, and
@@ -45,7 +45,7 @@ failed in the meantime, the exit code is 10, and the message lists the changes t
 }
 
 func newPlanUndoCommand(f *factory) *cobra.Command {
-	o := planApplyOptions{changeOptions: changeOptions{factory: f}, undo: true}
+	o := planApplyOptions{changeOptions: newChangeOptions(f), undo: true}
 	c := &cobra.Command{
 		Use: "undo FILE", Short: "Revert an applied plan",
 		Long:    "Apply an undo file, starting with the last change. A removed instance or partition does not return; it registers again when it starts.",

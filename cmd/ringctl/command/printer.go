@@ -2,6 +2,7 @@ package command
 
 import (
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 
@@ -152,4 +153,22 @@ func (p *printer) source(s *model.Snapshot) {
 	}
 	p.message("%s", render.Paint(p.colorStderr(), render.Dim, line))
 	p.notes(document.Caveats(s)...)
+}
+
+// headlineText returns the headline for the top of a table. Other formats have it as a field, and a table without
+// headers is read by a program.
+func (p *printer) headlineText(h *model.Headline) string {
+	if !p.format.ForPeople() || p.noHeaders {
+		return ""
+	}
+	return document.HeadlineText(h, p.colorStdout(), p.width(p.env.StdoutTerminal))
+}
+
+// headline prints the headline before all notes, so that it is also the first line of a terminal.
+func (p *printer) headline(h *model.Headline) error {
+	_, err := io.WriteString(p.env.Stdout, p.headlineText(h))
+	if p.format.ForPeople() {
+		p.notes(h.Caveats()...)
+	}
+	return err
 }

@@ -21,9 +21,6 @@ import (
 	"github.com/ringctl/ringctl/internal/ops/rollout"
 )
 
-// rolloutStep is one batch of a rollout: a document of kind RolloutPlan.
-type rolloutStep = rollout.Batch
-
 // rolloutOptions are the flags of ringctl rollout.
 type rolloutOptions struct {
 	*factory
@@ -95,7 +92,7 @@ func (o *rolloutOptions) run(ctx context.Context, name string) error {
 		return err
 	}
 	name = ring.Name
-	steps, err := rolloutSteps(s, ring, o.by)
+	steps, err := rolloutBatches(s, ring, o.by)
 	if err != nil {
 		return err
 	}
@@ -149,7 +146,7 @@ func (o *rolloutOptions) run(ctx context.Context, name string) error {
 	return errors.Join(err, o.out.print(rolloutDocument(steps)))
 }
 
-func checkBatchNames(steps []rolloutStep, names []string) error {
+func checkBatchNames(steps []rollout.Batch, names []string) error {
 	var known []string
 	for _, step := range steps {
 		known = append(known, step.Name)
@@ -201,15 +198,15 @@ func progressPlaces(cfg client.Config, key string) (*kube.Cluster, string) {
 	return cluster, name
 }
 
-// rolloutSteps divides a ring into batches that restart together.
-func rolloutSteps(s *model.Snapshot, r *model.Ring, by string) ([]rolloutStep, error) {
+// rolloutBatches divides a ring into batches that restart together.
+func rolloutBatches(s *model.Snapshot, r *model.Ring, by string) ([]rollout.Batch, error) {
 	if by != "zone" && by != "member" && by != "auto" {
 		return nil, usageError("invalid --by %q: use zone, member or auto", by)
 	}
-	var out []rolloutStep
+	var out []rollout.Batch
 	if by == "member" || by == "auto" && !s.RestartsByZone(r) {
 		for _, i := range r.Instances {
-			out = append(out, rolloutStep{Name: i.ID, Members: []string{i.ID}})
+			out = append(out, rollout.Batch{Name: i.ID, Members: []string{i.ID}})
 		}
 		return out, nil
 	}
@@ -217,7 +214,7 @@ func rolloutSteps(s *model.Snapshot, r *model.Ring, by string) ([]rolloutStep, e
 		if z.Name == "" {
 			return nil, usageError("some instances have no zone; use --by member")
 		}
-		step := rolloutStep{Name: z.Name}
+		step := rollout.Batch{Name: z.Name}
 		for _, i := range r.Instances {
 			if i.Zone == z.Name {
 				step.Members = append(step.Members, i.ID)
@@ -228,7 +225,7 @@ func rolloutSteps(s *model.Snapshot, r *model.Ring, by string) ([]rolloutStep, e
 	return out, nil
 }
 
-func (o *rolloutOptions) checkFirst(ctx context.Context, ring string, first rolloutStep) error {
+func (o *rolloutOptions) checkFirst(ctx context.Context, ring string, first rollout.Batch) error {
 	views, _, err := o.cluster.views(ctx)
 	if err != nil {
 		return err
@@ -241,7 +238,7 @@ func (o *rolloutOptions) checkFirst(ctx context.Context, ring string, first roll
 }
 
 // restart runs the command for one batch.
-func (o *rolloutOptions) restart(ctx context.Context, s rolloutStep) error {
+func (o *rolloutOptions) restart(ctx context.Context, s rollout.Batch) error {
 	o.out.message("%s: restarting %s", s.Name, strings.Join(s.Members, " "))
 	cmd := exec.CommandContext(ctx, "sh", "-c", o.command)
 	cmd.Env = append(cmd.Environ(), "RINGCTL_BATCH="+s.Name, "RINGCTL_MEMBERS="+strings.Join(s.Members, " "))
@@ -272,7 +269,7 @@ func canStop(req model.StopRequest) condition {
 	}
 }
 
-func rolloutDocument(steps []rolloutStep) *render.Document {
+func rolloutDocument(steps []rollout.Batch) *render.Document {
 	t := &render.Table{Columns: []render.Column{{Title: "BATCH"}, {Title: "MEMBERS"}, {Title: "DONE"}}}
 	d := &render.Document{Kind: "RolloutPlan", Data: steps, Table: t}
 	for _, s := range steps {

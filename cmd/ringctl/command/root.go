@@ -41,7 +41,7 @@ func newRootCommand(f *factory) *cobra.Command {
 		Args:          unknownCommand,
 		PersistentPreRunE: func(c *cobra.Command, args []string) error {
 			if c.Name() == "help" {
-				f.warnOfUnknownTopic(c.Root(), args)
+				warnOfUnknownTopic(f, c.Root(), args)
 			}
 			return f.parseFlags(c)
 		},
@@ -57,14 +57,12 @@ func newRootCommand(f *factory) *cobra.Command {
 	f.cluster.addFlags(root.PersistentFlags())
 	f.out.addFlags(root.PersistentFlags())
 
-	addGroup(root, "show", "Show:", newStatusCommand(f), newMembersCommand(f), newPartitionsCommand(f), newViewsCommand(f), newLookupCommand(f), newReplicasCommand(f), newGeneratorsCommand(f),
-		newTenantsCommand(f), newWatchCommand(f), newHistoryCommand(f))
-	addGroup(root, "check", "Check:", newDoctorCommand(f), newExplainCommand(f), newSimulateCommand(f), newCanStopCommand(f), newWaitCommand(f))
-	addGroup(root, "change", "Change:", newForgetCommand(f), newDrainInstanceCommand(f), newRebalanceCommand(f), newPartitionCommand(f),
-		newRolloutCommand(f), newPlanCommand(f))
+	addGroup(root, "show", "Show:", append(showCommands(f), newHistoryCommand(f))...)
+	addGroup(root, "check", "Check:", checkCommands(f, unknownCommand)...)
+	addGroup(root, "change", "Change:", changeCommands(f)...)
 	addGroup(root, "traces", "Traces:", newTracesCommand(f))
-	addGroup(root, "other", "Other:", newServeCommand(f), newContextCommand(f), newVersionCommand(f), newCompletionCommand(f), newManCommand(f))
-	addGroup(root, "other", "", newGuardCommand(f))
+	addGroup(root, "other", "Other:", newServeCommand(f), newContextCommand(f), newGuardCommand(f),
+		newVersionCommand(f), newCompletionCommand(f), newManCommand(f))
 	addGroup(root, "other", "", f.env.Extra...)
 	root.RunE = func(c *cobra.Command, _ []string) error { return c.Help() }
 	if f.env.Top != nil {
@@ -100,28 +98,6 @@ func addGroup(root *cobra.Command, id, title string, commands ...*cobra.Command)
 	}
 }
 
-// parseFlags fills the flags of all commands from the environment and the context, and checks them.
-func (f *factory) parseFlags(c *cobra.Command) error {
-	if c.Name() == cobra.ShellCompRequestCmd || c.Name() == cobra.ShellCompNoDescRequestCmd {
-		return nil // the flags of the completed line are parsed by namesFromCluster
-	}
-	if err := checkFlagUse(c); err != nil {
-		return err
-	}
-	all, warning := c.Root().PersistentFlags(), timeoutWarning(c) // before variables count as flags
-	f.cluster.given = f.cluster.selectingFlags()
-	if err := flagsFromEnvironment(all, f.env.Getenv); err != nil {
-		return err
-	}
-	if err := f.out.parseFlags(); err != nil {
-		return err
-	}
-	if warning != "" {
-		f.out.once("warning: %s", warning)
-	}
-	return f.cluster.parseFlags(all)
-}
-
 // exitCodes returns the table of exit codes for the help.
 func exitCodes() string {
 	var b strings.Builder
@@ -134,40 +110,18 @@ func exitCodes() string {
 	return strings.TrimSuffix(b.String(), "\n")
 }
 
-// checkArguments makes all commands below c check their arguments against their usage line.
+// checkArguments makes all commands below c check their arguments against their subcommands or their usage line.
 func checkArguments(c *cobra.Command) {
 	for _, sub := range c.Commands() {
-		if sub.Args == nil {
+		switch {
+		case sub.Args != nil:
+		case sub.HasSubCommands():
+			sub.Args = unknownCommand
+		default:
 			sub.Args = matchUsage
 		}
 		checkArguments(sub)
 	}
-}
-
-// matchUsage checks the number of arguments against the usage line: brackets mark optional arguments, dots repeated ones.
-func matchUsage(c *cobra.Command, args []string) error {
-	var names, required []string
-	repeated := false
-	for _, w := range strings.Fields(c.Use)[1:] {
-		name := strings.Trim(w, "[]")
-		if strings.HasSuffix(name, "...") {
-			name, repeated = strings.TrimSuffix(name, "..."), true
-		}
-		if w == strings.Trim(w, "[]") {
-			required = append(required, name)
-		}
-		names = append(names, name)
-	}
-	e := &model.Error{Code: model.CodeUsage, Hint: "usage: " + strings.TrimSuffix(c.UseLine(), " [flags]")}
-	switch {
-	case len(args) < len(required):
-		e.Err = fmt.Errorf("missing argument: %s", strings.Join(required[len(args):], " "))
-	case !repeated && len(args) > len(names):
-		e.Err = fmt.Errorf("unexpected argument %q", args[len(names)])
-	default:
-		return nil
-	}
-	return e
 }
 
 // helpTemplate prints the description first, then examples, then flags.

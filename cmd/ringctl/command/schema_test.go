@@ -19,6 +19,7 @@ import (
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 	"github.com/ringctl/ringctl/internal/judge/load"
 	"github.com/ringctl/ringctl/internal/ops/guard"
+	"github.com/ringctl/ringctl/internal/ops/rollout"
 	"github.com/ringctl/ringctl/internal/testing/script"
 )
 
@@ -55,7 +56,7 @@ var kinds = map[string]any{
 	"Explanation":        &document.Explanation{},
 	"DrainStatus":        &client.DrainStatus{},
 	"JobStatus":          &client.JobStatus{},
-	"RolloutPlan":        []rolloutStep{},
+	"RolloutPlan":        []rollout.Batch{},
 	"GuardPlan":          &guard.Plan{},
 	"RepairList":         []repairItem{},
 	"StagedChanges":      []plannedChange{},
@@ -171,10 +172,11 @@ func TestSchemas(t *testing.T) {
 // TestEveryKindHasASchema checks that the table contains every kind in the source.
 func TestEveryKindHasASchema(t *testing.T) {
 	files, err := filepath.Glob("*.go")
+	groups, _ := filepath.Glob("../internal/*/*.go") // the pattern is valid
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, file := range files {
+	for _, file := range append(files, groups...) {
 		src, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)

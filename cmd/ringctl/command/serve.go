@@ -8,8 +8,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/ringctl/ringctl/client/doctor"
-	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/monitor"
 	"github.com/ringctl/ringctl/internal/support/humanize"
 )
@@ -52,14 +50,5 @@ func (o *serveOptions) run(ctx context.Context) error {
 		return fmt.Errorf("serve: %w", err)
 	}
 	o.out.message("serving http://%s/metrics, polling every %s", l.Addr(), humanize.Duration(every))
-	return monitor.NewExporter(cl, every, func(err error) { o.out.message("no view: %v", err) }, diagnose).Serve(ctx, l)
-}
-
-// diagnose returns the findings of ringctl doctor for metrics.
-func diagnose(views []*model.Snapshot, failed map[string]error) []monitor.Finding {
-	var out []monitor.Finding
-	for _, f := range doctor.Diagnose(views, doctor.Options{Unreachable: failed, Ungrouped: true}) {
-		out = append(out, monitor.Finding{Rule: f.Rule, Severity: f.Severity})
-	}
-	return out
+	return monitor.NewExporter(cl, every, func(err error) { o.out.message("no view: %v", err) }, monitor.Diagnose).Serve(ctx, l)
 }

@@ -98,15 +98,6 @@ func (o *statusOptions) run(ctx context.Context) error {
 	return failOn(worst, limit, problem)
 }
 
-// parseFailOn returns the rank of the verdict at which a command fails.
-func parseFailOn(s string) (int, error) {
-	rank, ok := map[string]int{"warning": model.Warning.Rank(), "critical": model.Critical.Rank(), "never": 100}[s]
-	if !ok {
-		return 0, usageError("invalid --fail-on %q: use warning, critical or never", s)
-	}
-	return rank, nil
-}
-
 // limitFor lowers the limit for a view that lacks rings, because any of them may be CRITICAL.
 func limitFor(s *model.Snapshot, limit int) int {
 	if s.MissingRings() != "" && limit == model.Critical.Rank() {
@@ -159,5 +150,5 @@ func (o *statusOptions) monitor(ctx context.Context) error {
 		checks, worst := monitor.Checks(views, failed)
 		return monitor.WriteNagios(o.env.Stdout, checks, worst, new(model.HeadlineOf(views...)))
 	}
-	return monitor.WriteMetrics(o.env.Stdout, views, failed, diagnose(views, failed))
+	return monitor.WriteMetrics(o.env.Stdout, views, failed, monitor.Diagnose(views, failed))
 }

@@ -18,6 +18,11 @@ type stream struct {
 	failed atomic.Pointer[error]
 }
 
+// newStream returns a stream that writes to a writer, and can cancel the command.
+func newStream(to io.Writer, cancel context.CancelFunc) *stream {
+	return &stream{to: to, cancel: cancel}
+}
+
 // Write implements io.Writer.
 func (s *stream) Write(p []byte) (int, error) {
 	n, err := s.to.Write(p)

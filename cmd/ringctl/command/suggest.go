@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -12,7 +11,6 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/ops/resolve"
-	"github.com/ringctl/ringctl/internal/support/humanize"
 	"github.com/ringctl/ringctl/internal/support/shell"
 )
 
@@ -23,8 +21,6 @@ const (
 	deleteWords   = "delete del rm remove"
 	podWords      = "po pod pods member members instance instances"
 )
-
-func among(words, word string) bool { return slices.Contains(strings.Fields(words), word) }
 
 // meaning returns the command for what a verb of another tool means, or "". A change is suggested as a dry run.
 func meaning(verb string, objects []string) string {
@@ -133,19 +129,11 @@ func unknownCommand(c *cobra.Command, args []string) error {
 }
 
 // warnOfUnknownTopic explains why ringctl help shows another page than the one that its arguments name.
-func (f *factory) warnOfUnknownTopic(root *cobra.Command, args []string) {
+func warnOfUnknownTopic(f *factory, root *cobra.Command, args []string) {
 	if c, rest, err := root.Find(args); err == nil && c.HasSubCommands() && len(rest) > 0 {
 		err := unknownCommand(c, rest)
 		f.out.once("warning: %v; %s", err, model.HintOf(err))
 	}
-}
-
-// suggest replaces the hint of an error about an unknown name when similar names exist.
-func suggest(e *model.Error, name string, names []string) error {
-	if near := humanize.Nearest(name, names); len(near) > 0 {
-		e.Hint = "did you mean " + strings.Join(near, ", ") + "?"
-	}
-	return e
 }
 
 // flagSynonyms lists, for flags of other tools, ours with that meaning. The first one that a command has is suggested.

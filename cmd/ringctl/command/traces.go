@@ -23,7 +23,6 @@ with ringctl context set, or set as RINGCTL_API, RINGCTL_OTLP, RINGCTL_TENANT an
 
 A partial result is printed, names what is missing, and has the exit code 1.`,
 		Example: "  ringctl traces search '{ status = error }'\n  ringctl traces get 2f3e0cee77ae5dc9c17ade3689eb2e54",
-		Args:    unknownCommand,
 		RunE:    func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
 	c.AddCommand(newTracesSearchCommand(f), newTracesGetCommand(f), newTracesExportCommand(f), newTracesImportCommand(f),
@@ -73,8 +72,8 @@ func parseTraceIDs(args []string) (ids []trace.ID, _ error) {
 }
 
 // traceLayout returns the layout of tables for the chosen format.
-func (f *factory) traceLayout() document.TraceLayout {
-	return document.TraceLayout{ForPeople: f.out.format.ForPeople(), Wide: f.out.format.Wide(), ASCII: f.env.Getenv("RINGCTL_ASCII") != ""}
+func (o *traceOptions) traceLayout() document.TraceLayout {
+	return document.TraceLayout{ForPeople: o.out.format.ForPeople(), Wide: o.out.format.Wide(), ASCII: o.env.Getenv("RINGCTL_ASCII") != ""}
 }
 
 // partialError returns the error that follows a partial result; nil for a complete one.

@@ -29,7 +29,7 @@ func (o *coverOptions) addFlags(c *cobra.Command) {
 func (o *coverOptions) cover(
 	ctx context.Context, api *traceclient.Client, s traceclient.Search, progress *transferProgress,
 ) (*traceclient.Coverage, func(slice int), error) {
-	c, err := api.Cover(ctx, s, o.all, progress.out.env.Now())
+	c, err := api.Cover(ctx, s, o.all, progress.env.Now())
 	return c, func(slice int) {
 		if len(c.Slices) > 1 {
 			progress.step = fmt.Sprintf("; slice %d of %d, from %s", slice+1, len(c.Slices),

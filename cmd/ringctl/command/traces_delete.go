@@ -202,8 +202,7 @@ func partialSearch(missing string) error {
 func (o *tracesDeleteOptions) askToDelete(ctx context.Context, d document.TraceDeletion) (err error) {
 	want, typed := strconv.Itoa(len(d.TraceIDs)), o.confirm
 	if typed == "" && o.env.StdinTerminal {
-		asker := changeOptions{factory: o.factory}
-		if typed, err = asker.prompt(ctx, fmt.Sprintf("This cannot be undone. Type %s to continue: ", want)); err != nil {
+		if typed, err = o.prompt(ctx, fmt.Sprintf("This cannot be undone. Type %s to continue: ", want)); err != nil {
 			return err
 		}
 	}

@@ -12,7 +12,7 @@ import (
 // transferProgress reports an export or import on standard error: in one changing line on a terminal, and otherwise in a new
 // line every few seconds.
 type transferProgress struct {
-	out     *printer
+	*factory
 	verb    string
 	total   int64  // bytes; 0 if unknown
 	step    string // follows the counts
@@ -21,8 +21,8 @@ type transferProgress struct {
 	shown   bool // the cursor is at the end of a progress line
 }
 
-func (f *factory) newTransferProgress(verb string) *transferProgress {
-	return &transferProgress{out: f.out, verb: verb, last: f.env.Now(), inPlace: f.env.StderrTerminal && f.env.Getenv("TERM") != "dumb"}
+func (o *traceOptions) newTransferProgress(verb string) *transferProgress {
+	return &transferProgress{factory: o.factory, verb: verb, last: o.env.Now(), inPlace: o.env.StderrTerminal && o.env.Getenv("TERM") != "dumb"}
 }
 
 func (p *transferProgress) describe(done traceclient.Transfer) string {
@@ -41,7 +41,7 @@ func (p *transferProgress) report(done traceclient.Transfer) {
 
 // show prints a line if it is time for the next one.
 func (p *transferProgress) show(counts func() string) {
-	interval, now := 5*time.Second, p.out.env.Now()
+	interval, now := 5*time.Second, p.env.Now()
 	if p.inPlace {
 		interval = 100 * time.Millisecond
 	}
@@ -54,14 +54,14 @@ func (p *transferProgress) show(counts func() string) {
 		p.out.message("%s", line)
 		return
 	}
-	fmt.Fprint(p.out.env.Stderr, "\r\x1b[K"+line)
+	fmt.Fprint(p.env.Stderr, "\r\x1b[K"+line)
 	p.shown = true
 }
 
 // clear removes the progress line before other output.
 func (p *transferProgress) clear() {
 	if p.shown {
-		fmt.Fprint(p.out.env.Stderr, "\r\x1b[K")
+		fmt.Fprint(p.env.Stderr, "\r\x1b[K")
 		p.shown = false
 	}
 }

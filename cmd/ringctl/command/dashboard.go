@@ -1,0 +1,52 @@
+package command
+
+import (
+	"context"
+	"io"
+	"iter"
+
+	"github.com/ringctl/ringctl/client"
+	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/tracing/traceclient"
+)
+
+// Top configures the dashboard.
+type Top struct {
+	// Cluster is the cluster to show. Recording replaces it if it is set.
+	Cluster   Cluster
+	Recording iter.Seq2[*model.Snapshot, error]
+	Name      string // of the recording
+	// Contexts returns the names of saved clusters, and Connect opens one. Both can be nil.
+	Contexts func() []string
+	Connect  func(ctx context.Context, name string) (Cluster, error)
+	// Color, ASCII and Mouse describe what the terminal supports.
+	Color, ASCII, Mouse bool
+	// In and Out are the terminal.
+	In  io.Reader
+	Out io.Writer
+}
+
+// Cluster is a running cluster for the dashboard.
+type Cluster struct {
+	Client *client.Client
+	// Name is the name of the context, or the address.
+	Name     string
+	ReadOnly bool
+	// Flags select the cluster in other commands.
+	Flags []string
+	// Distributors are the URLs of all distributors, if they do not use the default port.
+	Distributors []string
+	// OpenTraces finds the query API, and Tenant selects its traces. OpenTraces can be nil.
+	OpenTraces func(context.Context) (*traceclient.Client, error)
+	Tenant     string
+	// Audit writes a change to the audit log.
+	Audit func(*client.Result, error) error
+	// Marks can be nil.
+	Marks client.BuiltMarks
+}
+
+// dashboard returns the settings that every dashboard shares.
+func (f *factory) dashboard() Top {
+	return Top{Color: f.out.colorStdout(), ASCII: f.env.Getenv("RINGCTL_ASCII") != "", Mouse: true, In: f.env.Stdin,
+		Out: direct(f.env.Stdout)}
+}
