@@ -15,6 +15,7 @@ import (
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/command"
 	"github.com/ringctl/ringctl/cmd/ringctl/demo"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/cmd/ringctl/settings"
 	"github.com/ringctl/ringctl/internal/tracing/traceclient"
 )
@@ -50,7 +51,7 @@ block-builders. All processes and files are removed at the end.`,
 	c.Flags().StringVar(&o.WritePath, "write-path", demo.WritePaths[0], "write `path` of the second tenant: "+strings.Join(demo.WritePaths, " or "))
 	_ = c.RegisterFlagCompletionFunc("write-path", cobra.FixedCompletions(demo.WritePaths, cobra.ShellCompDirectiveNoFileComp))
 	c.MarkFlagsMutuallyExclusive("script", "keep")
-	return command.Standalone(c)
+	return cli.Standalone(c)
 }
 
 func (o *demoOptions) run(ctx context.Context) error {
@@ -73,7 +74,7 @@ func (o *demoOptions) run(ctx context.Context) error {
 }
 
 func (o *demoOptions) dashboard(ctx context.Context, c *demo.Cluster) error {
-	cluster := command.Cluster{Client: c.Client, Name: "demo", Distributors: []string{c.Distributor}, Tenant: demo.Tenant,
+	cluster := cli.Cluster{Client: c.Client, Name: "demo", Distributors: []string{c.Distributor}, Tenant: demo.Tenant,
 		Flags: []string{"--seeds", c.Seeds[0], "--label", demo.Label}, Audit: func(*client.Result, error) error { return nil }}
 	cluster.OpenTraces = func(context.Context) (*traceclient.Client, error) {
 		return traceclient.New(traceclient.Config{URLs: []string{c.API}}), nil

@@ -11,6 +11,7 @@ import (
 	"github.com/ringctl/ringctl/client/doctor"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/command"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 	"github.com/ringctl/ringctl/internal/tracing/traceclient"
 	"github.com/ringctl/ringctl/tui"
@@ -46,7 +47,7 @@ func topWith(ctx context.Context, t command.Top, nodes tui.Nodes) error {
 	return tui.Run(ctx, o)
 }
 
-func liveSource(c command.Cluster, nodes tui.Nodes) tui.Source {
+func liveSource(c cli.Cluster, nodes tui.Nodes) tui.Source {
 	about := tui.About{Name: c.Name, Flags: c.Flags, Distributors: c.Distributors, Tenant: c.Tenant, Nodes: nodes}
 	about.Load, about.Marks = c.Client.LoadMeter(), c.Marks
 	if c.OpenTraces != nil {

@@ -276,7 +276,8 @@ func (w *WhatIf) resultLines(t *widget.Theme, width int) (out []line) {
 		add(t.Warn, "already lost", about+percent(r.LostNow)+" of the keys")
 	}
 	if r.RangesLost > 0 {
-		add(t.Text, "token ranges", fmt.Sprintf("%s of %s lose their quorum", humanize.Integer(r.RangesLost), humanize.Integer(r.Ranges)))
+		add(t.Text, "token ranges", fmt.Sprintf("%s of %s lose their quorum", humanize.Integer(r.RangesLost),
+			humanize.Integer(r.Ranges)))
 		add(t.Text, "worst range", strings.Join(r.Worst, ", "))
 	}
 	for _, p := range r.Partitions {

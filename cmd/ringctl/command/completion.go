@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 )
 
 // bashWords replaces the package bash-completion where it is not installed: it splits the line at spaces.
@@ -24,18 +25,18 @@ fi
 
 `
 
-func newCompletionCommand(f *factory) *cobra.Command {
+func newCompletionCommand(f *cli.Factory) *cobra.Command {
 	shells := []string{"bash", "zsh", "fish", "powershell"}
-	return withRules(&cobra.Command{
+	return cli.WithRules(&cobra.Command{
 		Use:   "completion " + strings.Join(shells, "|"),
 		Short: "Print a shell completion script",
 		Long: `Print a completion script for a shell. Names of rings, instances, partitions and owners are read from the cluster, with a timeout of
 two seconds.`,
 		Example:   "  source <(ringctl completion bash)\n  ringctl completion zsh > \"${fpath[1]}/_ringctl\"\n  ringctl completion fish > ~/.config/fish/completions/ringctl.fish",
-		Args:      cobra.MatchAll(matchUsage, cobra.OnlyValidArgs),
+		Args:      cobra.MatchAll(cli.MatchUsage, cobra.OnlyValidArgs),
 		ValidArgs: shells,
 		RunE: func(c *cobra.Command, args []string) error {
-			root, out := c.Root(), f.env.Stdout
+			root, out := c.Root(), f.Env.Stdout
 			switch args[0] {
 			case "bash":
 				if _, err := io.WriteString(out, bashWords); err != nil {
@@ -50,20 +51,30 @@ two seconds.`,
 				return root.GenPowerShellCompletionWithDesc(out)
 			}
 		},
-	}, unused(clusterFlags), unused(formatFlags))
+	}, cli.Unused(cli.ClusterFlags), cli.Unused(cli.FormatFlags))
 }
 
 // completeFlags registers completions for the values of flags, unless a command has registered its own.
-func completeFlags(f *factory, root *cobra.Command) {
+func completeFlags(f *cli.Factory, root *cobra.Command) {
 	byName := map[string]cobra.CompletionFunc{
-		"context": f.completeContexts, "from": f.completeGossip, "product": fixed(model.Products()...),
-		"output": fixed("table", "wide", "json", "yaml", "name", "csv", "jsonpath=", "go-template="),
-		"color":  fixed("auto", "always", "never"), "zone-aware": fixed("auto", "true", "false"),
-		"extend-writes": fixed("auto", "true", "false"),
-		"state":         completeList(fixed(instanceStates()...)), "zone": completeList(f.completeZones), "lose-zone": completeList(f.completeZones),
-		"lose": completeList(f.completeInstances), "remove": completeList(f.completeInstances),
-		"sort": fixed("id", "age", "zone", "state", "ownership", "tokens"), "fail-on": fixed("warning", "critical", "never"),
-		"format": fixed("nagios", "prometheus"), "allow": fixed("ok", "warning"), "by": fixed("auto", "zone", "member"), "for": f.completeConditions,
+		"context":       f.CompleteContexts,
+		"from":          f.CompleteGossip,
+		"product":       cli.Fixed(model.Products()...),
+		"output":        cli.Fixed("table", "wide", "json", "yaml", "name", "csv", "jsonpath=", "go-template="),
+		"color":         cli.Fixed("auto", "always", "never"),
+		"zone-aware":    cli.Fixed("auto", "true", "false"),
+		"extend-writes": cli.Fixed("auto", "true", "false"),
+		"state":         cli.CompleteList(cli.Fixed(cli.InstanceStates()...)),
+		"zone":          cli.CompleteList(f.CompleteZones),
+		"lose-zone":     cli.CompleteList(f.CompleteZones),
+		"lose":          cli.CompleteList(f.CompleteInstances),
+		"remove":        cli.CompleteList(f.CompleteInstances),
+		"sort":          cli.Fixed("id", "age", "zone", "state", "ownership", "tokens"),
+		"fail-on":       cli.Fixed("warning", "critical", "never"),
+		"format":        cli.Fixed("nagios", "prometheus"),
+		"allow":         cli.Fixed("ok", "warning"),
+		"by":            cli.Fixed("auto", "zone", "member"),
+		"for":           f.CompleteConditions,
 	}
 	var register func(c *cobra.Command)
 	register = func(c *cobra.Command) {

@@ -9,6 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/check"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
@@ -53,12 +55,12 @@ func words(line string) []string {
 	return out
 }
 
-// parses checks that a line is a command with existing flags.
+// parses checks that a line is a command whose flags exist and have an effect.
 func parses(t *testing.T, where, line string) {
 	t.Helper()
 	env, _, _ := testEnv()
 	env.Extra = []*cobra.Command{{Use: "demo"}}
-	root := newRootCommand(newFactory(env))
+	root := newRootCommand(cli.NewFactory(env))
 	c, rest, err := root.Find(words(line))
 	if err != nil {
 		t.Errorf("%s: %q: %v", where, line, err)
@@ -71,6 +73,10 @@ func parses(t *testing.T, where, line string) {
 	if err := c.ParseFlags(rest); err != nil && !strings.Contains(err.Error(), "help requested") {
 		t.Errorf("%s: %q: %v", where, line, err)
 	}
+	// A sentence may name a flag without the one that it requires.
+	if err := cli.CheckFlagUse(c); err != nil && !strings.Contains(err.Error(), " requires ") {
+		t.Errorf("%s: %q: %v", where, line, err)
+	}
 }
 
 // TestExamplesParse checks the examples in the help.
@@ -78,7 +84,7 @@ func TestExamplesParse(t *testing.T) {
 	testsize.OnlyLong(t)
 	env, _, _ := testEnv()
 	n := 0
-	each(newRootCommand(newFactory(env)), func(c *cobra.Command) {
+	each(newRootCommand(cli.NewFactory(env)), func(c *cobra.Command) {
 		for _, line := range strings.Split(c.Example, "\n") {
 			_, after, found := strings.Cut(line, "ringctl ")
 			if found {
@@ -123,7 +129,7 @@ func TestManualParses(t *testing.T) {
 	if n < 20 {
 		t.Errorf("only %d command lines in the manual", n)
 	}
-	for rule, list := range repairs() {
+	for rule, list := range check.Repairs() {
 		for _, c := range list {
 			if c.Command != "" {
 				parses(t, rule, strings.TrimPrefix(c.Command, "ringctl "))

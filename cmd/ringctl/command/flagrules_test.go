@@ -12,17 +12,18 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/cmd/ringctl/settings"
 )
 
 // TestContextSavesOrRefuses passes each flag that describes a cluster to context set.
 func TestContextSavesOrRefuses(t *testing.T) {
 	all := pflag.NewFlagSet("", pflag.ContinueOnError)
-	newFactory(Env{Plugin: true}).cluster.addFlags(all)
+	cli.NewFactory(Env{Plugin: true}).Cluster.AddFlags(all)
 	values := map[string]string{"bool": "true", "duration": "7s", "product": "loki", "zone-aware": "true", "lease-store": "etcd://localhost:7",
 		"etcd": "localhost:7", "consul": "localhost:7", "extend-writes": "true"}
 	all.VisitAll(func(f *pflag.Flag) {
-		if !strings.Contains(" "+clusterFlags+" ", " "+f.Name+" ") {
+		if !strings.Contains(" "+cli.ClusterFlags+" ", " "+f.Name+" ") {
 			t.Errorf("--%s is missing in clusterFlags", f.Name)
 		}
 		value := values[f.Name] + values[f.Value.Type()]
@@ -54,7 +55,7 @@ func TestFlagRulesNameFlags(t *testing.T) {
 		for _, sub := range c.Commands() {
 			maps.Copy(flags, visit(sub))
 		}
-		for _, r := range rulesOf(c) {
+		for _, r := range cli.RulesOf(c) {
 			for name := range strings.FieldsSeq(r.Flags + " " + r.With + " " + r.Without) {
 				checked++
 				if !flags[name] {
@@ -64,7 +65,7 @@ func TestFlagRulesNameFlags(t *testing.T) {
 		}
 		return flags
 	}
-	visit(newRootCommand(newFactory(env)))
+	visit(newRootCommand(cli.NewFactory(env)))
 	if checked < 100 {
 		t.Errorf("got %d names in rules, want at least 100", checked)
 	}
@@ -103,7 +104,7 @@ func TestFlagsWithoutEffectAreRefused(t *testing.T) {
 func TestDurationFlags(t *testing.T) {
 	env, _, _ := testEnv()
 	checked := 0
-	each(newRootCommand(newFactory(env)), func(c *cobra.Command) {
+	each(newRootCommand(cli.NewFactory(env)), func(c *cobra.Command) {
 		c.LocalFlags().VisitAll(func(f *pflag.Flag) {
 			if f.Value.Type() != "duration" {
 				return

@@ -15,6 +15,7 @@ import (
 
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/internal/testing/script"
 )
 
@@ -38,7 +39,8 @@ func each(c *cobra.Command, f func(*cobra.Command)) {
 func TestHelp(t *testing.T) {
 	env, _, _ := testEnv()
 	var paths [][]string
-	each(newRootCommand(newFactory(env)), func(c *cobra.Command) { paths = append(paths, strings.Fields(c.CommandPath())[1:]) })
+	each(newRootCommand(cli.NewFactory(env)),
+		func(c *cobra.Command) { paths = append(paths, strings.Fields(c.CommandPath())[1:]) })
 	for _, path := range paths {
 		env, out, _ := testEnv(append(path, "--help")...)
 		if code := Run(t.Context(), env); code != 0 {
@@ -68,7 +70,7 @@ func TestHelp(t *testing.T) {
 // TestHelpHasExamples checks that every command has a short description and an example.
 func TestHelpHasExamples(t *testing.T) {
 	env, _, _ := testEnv()
-	each(newRootCommand(newFactory(env)), func(c *cobra.Command) {
+	each(newRootCommand(cli.NewFactory(env)), func(c *cobra.Command) {
 		if c.Short == "" || c.Runnable() && c.Example == "" && !c.HasSubCommands() {
 			t.Errorf("%s has no example", c.CommandPath())
 		}
@@ -90,7 +92,7 @@ func TestEveryFlagHasATopic(t *testing.T) {
 		pages.WriteString(flags)
 	}
 	env, _, _ := testEnv()
-	newRootCommand(newFactory(env)).PersistentFlags().VisitAll(func(f *pflag.Flag) {
+	newRootCommand(cli.NewFactory(env)).PersistentFlags().VisitAll(func(f *pflag.Flag) {
 		listed := regexp.MustCompile(`(?m)^ +(-\w, )?--`+f.Name+` `).FindAllString(pages.String(), -1)
 		if !f.Hidden && len(listed) != 1 {
 			t.Errorf("--%s is in %d topics, want 1; see topics.go", f.Name, len(listed))
@@ -118,7 +120,7 @@ func TestExitCodes(t *testing.T) {
 		130: context.Canceled,
 	} {
 		env, _, _ := testEnv()
-		if got := newFactory(env).out.exitCode(t.Context(), err); got != code {
+		if got := cli.NewFactory(env).Out.ExitCode(t.Context(), err); got != code {
 			t.Errorf("%v: exit code %d, want %d", err, got, code)
 		}
 	}
@@ -167,8 +169,8 @@ func TestPrompts(t *testing.T) {
 	for _, c := range cases {
 		env, _, _ := testEnv()
 		env.Stdin, env.StdinTerminal = strings.NewReader(c.typed), true
-		o := confirmOptions{factory: newFactory(env)}
-		err := o.askToConfirm(t.Context(), c.plan)
+		o := cli.ConfirmOptions{Factory: cli.NewFactory(env)}
+		err := o.AskToConfirm(t.Context(), c.plan)
 		if (err == nil) != c.accept || err != nil && model.CodeOf(err) != model.CodeConfirm {
 			t.Errorf("%s, typed %q: %v", c.plan.Danger, c.typed, err)
 		}

@@ -8,9 +8,11 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/cobra/doc"
+
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 )
 
-func newManCommand(f *factory) *cobra.Command {
+func newManCommand(f *cli.Factory) *cobra.Command {
 	dir := ""
 	c := &cobra.Command{
 		Use: "man", Short: "Print the manual page, or write all pages to a directory",
@@ -29,10 +31,10 @@ func newManCommand(f *factory) *cobra.Command {
 			if err := doc.GenMan(c.Root(), header, &out); err != nil {
 				return fmt.Errorf("write manual: %w", err)
 			}
-			_, err := f.env.Stdout.Write(out.Bytes())
+			_, err := f.Env.Stdout.Write(out.Bytes())
 			return err
 		},
 	}
 	c.Flags().StringVar(&dir, "dir", "", "write one page per command to this `directory`")
-	return withRules(c, unused(clusterFlags), unused(formatFlags))
+	return cli.WithRules(c, cli.Unused(cli.ClusterFlags), cli.Unused(cli.FormatFlags))
 }

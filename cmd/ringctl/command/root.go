@@ -8,6 +8,14 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/change"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/check"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/contexts"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/guard"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/history"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/show"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/traces"
 )
 
 const rootLong = `ringctl shows and operates the hash rings of tempod, Tempo, Mimir, Loki, Pyroscope and Cortex.
@@ -29,7 +37,7 @@ const rootExample = `  ringctl status                                   one line
   ringctl --kube tempo members ingester            the cluster in the Kubernetes namespace tempo`
 
 // newRootCommand builds the tree of commands.
-func newRootCommand(f *factory) *cobra.Command {
+func newRootCommand(f *cli.Factory) *cobra.Command {
 	root := &cobra.Command{
 		Use:           "ringctl",
 		Short:         "Show and operate the hash rings of a cluster",
@@ -43,46 +51,46 @@ func newRootCommand(f *factory) *cobra.Command {
 			if c.Name() == "help" {
 				warnOfUnknownTopic(f, c.Root(), args)
 			}
-			return f.parseFlags(c)
+			return f.ParseFlags(c)
 		},
 		CompletionOptions: cobra.CompletionOptions{DisableDefaultCmd: true},
 	}
-	if f.env.Plugin {
+	if f.Env.Plugin {
 		root.Long = strings.Replace(root.Long, "  the current context (ringctl context use NAME)\n  127.0.0.1:7946", "  the current namespace of kubectl", 1)
 		root.Annotations = map[string]string{cobra.CommandDisplayNameAnnotation: "kubectl ring"}
 	}
 	root.SetFlagErrorFunc(flagError)
 	root.SetHelpTemplate(helpTemplate)
 	root.SetUsageTemplate(usageTemplate)
-	f.cluster.addFlags(root.PersistentFlags())
-	f.out.addFlags(root.PersistentFlags())
+	f.Cluster.AddFlags(root.PersistentFlags())
+	f.Out.AddFlags(root.PersistentFlags())
 
-	addGroup(root, "show", "Show:", append(showCommands(f), newHistoryCommand(f))...)
-	addGroup(root, "check", "Check:", checkCommands(f, unknownCommand)...)
-	addGroup(root, "change", "Change:", changeCommands(f)...)
-	addGroup(root, "traces", "Traces:", newTracesCommand(f))
-	addGroup(root, "other", "Other:", newServeCommand(f), newContextCommand(f), newGuardCommand(f),
+	addGroup(root, "show", "Show:", append(show.Commands(f), history.NewCommand(f))...)
+	addGroup(root, "check", "Check:", check.Commands(f, unknownCommand)...)
+	addGroup(root, "change", "Change:", change.Commands(f)...)
+	addGroup(root, "traces", "Traces:", traces.NewCommand(f))
+	addGroup(root, "other", "Other:", show.NewServeCommand(f), contexts.NewCommand(f), guard.NewCommand(f),
 		newVersionCommand(f), newCompletionCommand(f), newManCommand(f))
-	addGroup(root, "other", "", f.env.Extra...)
+	addGroup(root, "other", "", f.Env.Extra...)
 	root.RunE = func(c *cobra.Command, _ []string) error { return c.Help() }
-	if f.env.Top != nil {
-		top := newTopCommand(f)
+	if f.Env.Top != nil {
+		top := show.NewTopCommand(f)
 		addGroup(root, "show", "", top)
-		if f.env.StdoutTerminal && f.env.StdinTerminal {
+		if f.Env.StdoutTerminal && f.Env.StdinTerminal {
 			root.RunE = top.RunE // ringctl without a command opens the dashboard
 		}
 	}
 	root.SetHelpCommandGroupID("other")
 	checkArguments(root)
 	completeFlags(f, root)
-	withRules(root,
-		unusedWith("from", "watch http all-views format"),
-		unusedWith("join advertise", "http kube namespace observe"),
-		unusedWith("from join advertise label assume-ready", "etcd consul"),
-		unusedWith("wait", "no-wait"),
-		unusedWith("wait no-wait guard follow", "dry-run"),
-		own(unused(formatFlags+" from")),
-		unusedWith("tls-ca tls-cert tls-key", "tls-cluster-secret tls-kube-secret"))
+	cli.WithRules(root,
+		cli.UnusedWith("from", "watch http all-views format"),
+		cli.UnusedWith("join advertise", "http kube namespace observe"),
+		cli.UnusedWith("from join advertise label assume-ready", "etcd consul"),
+		cli.UnusedWith("wait", "no-wait"),
+		cli.UnusedWith("wait no-wait guard follow", "dry-run"),
+		cli.Own(cli.Unused(cli.FormatFlags+" from")),
+		cli.UnusedWith("tls-ca tls-cert tls-key", "tls-cluster-secret tls-kube-secret"))
 	addTopics(root)
 	return root
 }
@@ -118,7 +126,7 @@ func checkArguments(c *cobra.Command) {
 		case sub.HasSubCommands():
 			sub.Args = unknownCommand
 		default:
-			sub.Args = matchUsage
+			sub.Args = cli.MatchUsage
 		}
 		checkArguments(sub)
 	}

@@ -1,7 +1,8 @@
 // Package command is the command line of ringctl.
 //
-// Start with [Run], which executes one command line in an [Env]. Every command has a file of its own with an options
-// struct, a constructor and a run method. What commands share is in the factory: where the cluster is, and how to print.
+// Start with [Run], which builds the tree of commands and executes one command line in an [Env]. Each group of commands
+// has a package below cmd/ringctl/internal, in which a command has an options struct, a constructor and a run method.
+// What commands share is in package cli: where the cluster is, and how to print.
 package command
 
 import (
@@ -15,8 +16,16 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/cmd/ringctl/monitor"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
+)
+
+type (
+	// Env is the environment of a command.
+	Env = cli.Env
+	// Top configures the dashboard that [Env.Top] opens.
+	Top = cli.Top
 )
 
 // ExitBrokenPipe is the exit code after the reader of an output has left. A shell reports SIGPIPE in the same way.
@@ -26,24 +35,24 @@ const ExitBrokenPipe = 141
 func Run(ctx context.Context, env Env) int {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	stdout, stderr := newStream(env.Stdout, cancel), newStream(env.Stderr, cancel)
+	stdout, stderr := cli.NewStream(env.Stdout, cancel), cli.NewStream(env.Stderr, cancel)
 	env.Stdout, env.Stderr = stdout, stderr
-	f := newFactory(env)
+	f := cli.NewFactory(env)
 	defer f.Close()
 	root := newRootCommand(f)
 	root.SetArgs(env.Args)
 	root.SetIn(env.Stdin)
-	root.SetOut(helpWriter{f.out, env.Stdout})
-	root.SetErr(helpWriter{f.out, env.Stderr})
-	fitHelp(root, f.out.width(env.StdoutTerminal))
-	err := f.cluster.suggestContexts(root.ExecuteContext(ctx))
-	if errors.Is(stdout.err(), syscall.EPIPE) || errors.Is(stderr.err(), syscall.EPIPE) {
+	root.SetOut(helpWriter{f.Out, env.Stdout})
+	root.SetErr(helpWriter{f.Out, env.Stderr})
+	fitHelp(root, f.Out.Width(env.StdoutTerminal))
+	err := f.Cluster.SuggestContexts(root.ExecuteContext(ctx))
+	if errors.Is(stdout.Err(), syscall.EPIPE) || errors.Is(stderr.Err(), syscall.EPIPE) {
 		return ExitBrokenPipe
 	}
-	if _, nagios := errors.AsType[monitor.State](err); stdout.err() != nil && !nagios {
-		err = model.Fail(model.CodeOutput, "", "", "the output is incomplete: %w", stdout.err())
+	if _, nagios := errors.AsType[monitor.State](err); stdout.Err() != nil && !nagios {
+		err = model.Fail(model.CodeOutput, "", "", "the output is incomplete: %w", stdout.Err())
 	}
-	return f.out.exitCode(ctx, err)
+	return f.Out.ExitCode(ctx, err)
 }
 
 // fitHelp wraps the help of all commands to the width of a terminal, unless that is 0.
@@ -61,12 +70,12 @@ func fitHelp(root *cobra.Command, width int) {
 
 // helpWriter writes the help, whose examples name the program as the user has typed it.
 type helpWriter struct {
-	out *printer
+	out *cli.Printer
 	to  io.Writer
 }
 
 func (w helpWriter) Write(b []byte) (int, error) {
-	if _, err := io.WriteString(w.to, w.out.asTyped(string(b))); err != nil {
+	if _, err := io.WriteString(w.to, w.out.AsTyped(string(b))); err != nil {
 		return 0, err
 	}
 	return len(b), nil

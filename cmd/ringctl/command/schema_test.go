@@ -14,6 +14,10 @@ import (
 	"github.com/ringctl/ringctl/client/doctor"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/change"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/check"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/contexts"
 	"github.com/ringctl/ringctl/cmd/ringctl/monitor"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
@@ -39,9 +43,9 @@ var kinds = map[string]any{
 	"EventList":          []model.Event{},
 	"Plan":               &client.Plan{},
 	"ChangeResult":       &client.Result{},
-	"Error":              failure{},
+	"Error":              cli.Failure{},
 	"Version":            buildInfo{},
-	"ContextList":        []contextItem{},
+	"ContextList":        []contexts.Item{},
 	"ViewReport":         document.ViewReport{},
 	"DifferenceList":     []model.Difference{},
 	"StopAnswer":         &model.StopResult{},
@@ -49,7 +53,7 @@ var kinds = map[string]any{
 	"Simulation":         &document.LoadSimulation{},
 	"TenantList":         []load.Tenant{},
 	"TenantInstanceList": []load.Part{},
-	"WaitResult":         waitResult{},
+	"WaitResult":         check.WaitResult{},
 	"FindingList":        []doctor.Finding{},
 	"RuleList":           []doctor.Rule{},
 	"CheckList":          []monitor.Check{},
@@ -58,8 +62,8 @@ var kinds = map[string]any{
 	"JobStatus":          &client.JobStatus{},
 	"RolloutPlan":        []rollout.Batch{},
 	"GuardPlan":          &guard.Plan{},
-	"RepairList":         []repairItem{},
-	"StagedChanges":      []plannedChange{},
+	"RepairList":         []check.RepairItem{},
+	"StagedChanges":      []change.PlannedChange{},
 
 	"GeneratorTenantList": []client.GeneratorTenant{},
 	"ReplicaStatusList":   []client.ReplicaStatus{},

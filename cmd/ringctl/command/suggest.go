@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/internal/ops/resolve"
 	"github.com/ringctl/ringctl/internal/support/shell"
 )
@@ -24,16 +25,16 @@ const (
 
 // meaning returns the command for what a verb of another tool means, or "". A change is suggested as a dry run.
 func meaning(verb string, objects []string) string {
-	kind, name, _ := strings.Cut(first(objects), "/")
+	kind, name, _ := strings.Cut(cli.First(objects), "/")
 	names := objects
-	if among(podWords+" trace traces partition partitions ring rings context contexts", kind) {
+	if cli.Among(podWords+" trace traces partition partitions ring rings context contexts", kind) {
 		names = append(strings.Fields(name), objects[1:]...)
 	}
 	with := func(command, placeholder, flags string) string {
 		return command + " " + cmp.Or(shell.Join(names...), placeholder) + flags
 	}
-	shows := among(listWords+" "+describeWords, verb)
-	switch traces, partitions := among("trace traces", kind), among("partition partitions", kind); {
+	shows := cli.Among(listWords+" "+describeWords, verb)
+	switch traces, partitions := cli.Among("trace traces", kind), cli.Among("partition partitions", kind); {
 	case shows && traces && len(names) == 0:
 		return "traces search"
 	case shows && traces:
@@ -42,33 +43,33 @@ func meaning(verb string, objects []string) string {
 		return "partitions"
 	case shows && partitions:
 		return with("explain partition", "", "")
-	case shows && among("no node nodes", kind):
+	case shows && cli.Among("no node nodes", kind):
 		return "members --gossip"
-	case shows && among("context contexts", kind):
+	case shows && cli.Among("context contexts", kind):
 		return "context list"
 	case shows && kind == "events":
 		return "watch"
-	case shows && among("all ring rings", kind) && (len(names) == 0 || kind == "all"):
+	case shows && cli.Among("all ring rings", kind) && (len(names) == 0 || kind == "all"):
 		return "status"
-	case among(describeWords, verb) && among("ring rings", kind):
+	case cli.Among(describeWords, verb) && cli.Among("ring rings", kind):
 		return with("explain quorum", "", "")
-	case among(describeWords, verb), shows && among(podWords, kind) && len(names) > 0:
+	case cli.Among(describeWords, verb), shows && cli.Among(podWords, kind) && len(names) > 0:
 		return with("explain member", "MEMBER", "")
 	case shows:
 		return strings.TrimSpace(with("members", "", ""))
-	case among(deleteWords, verb) && traces:
+	case cli.Among(deleteWords, verb) && traces:
 		return with("traces delete", "TRACE_ID", " --dry-run")
-	case among(deleteWords, verb) && partitions:
+	case cli.Among(deleteWords, verb) && partitions:
 		return with("partition remove", "PARTITION", " --dry-run")
-	case among(deleteWords, verb) && among("context contexts", kind):
+	case cli.Among(deleteWords, verb) && cli.Among("context contexts", kind):
 		return with("context remove", "NAME", "")
-	case among(deleteWords, verb):
+	case cli.Among(deleteWords, verb):
 		return with("forget", "MEMBER", " --dry-run")
-	case among("cordon scale decommission", verb):
+	case cli.Among("cordon scale decommission", verb):
 		return "drain INSTANCE --dry-run"
 	case verb == "uncordon":
 		return with("drain", "INSTANCE", " --undo --dry-run")
-	case among("stop kill evict", verb):
+	case cli.Among("stop kill evict", verb):
 		return with("can-stop", "MEMBER", "")
 	}
 	return ""
@@ -91,7 +92,7 @@ var synonyms = map[string]map[string]string{
 
 // destructive reports whether a command changes or deletes something.
 func destructive(c *cobra.Command) bool {
-	return c.Flags().Lookup("dry-run") != nil || among("rollout remove unpin accept-loss import guard", c.Name())
+	return c.Flags().Lookup("dry-run") != nil || cli.Among("rollout remove unpin accept-loss import guard", c.Name())
 }
 
 // unknownCommand rejects a word that is not a subcommand of c. It suggests the command that the word means, or else
@@ -115,24 +116,24 @@ func unknownCommand(c *cobra.Command, args []string) error {
 		meant, group = meaning(word, args[1:]), ""
 	}
 	for words, command := range synonyms[group] {
-		if among(words, word) {
+		if cli.Among(words, word) {
 			meant = command
 		}
 	}
 	if meant != "" {
 		hint = "did you mean ringctl " + meant + "?"
 	}
-	if meant == "watch" && among("logs log", word) {
+	if meant == "watch" && cli.Among("logs log", word) {
 		hint = "ringctl watch prints what happens in the rings; ringctl top shows the log of an instance's pod"
 	}
 	return model.Fail(model.CodeUsage, "", hint, "unknown command %q", args[0])
 }
 
 // warnOfUnknownTopic explains why ringctl help shows another page than the one that its arguments name.
-func warnOfUnknownTopic(f *factory, root *cobra.Command, args []string) {
+func warnOfUnknownTopic(f *cli.Factory, root *cobra.Command, args []string) {
 	if c, rest, err := root.Find(args); err == nil && c.HasSubCommands() && len(rest) > 0 {
 		err := unknownCommand(c, rest)
-		f.out.once("warning: %v; %s", err, model.HintOf(err))
+		f.Out.Once("warning: %v; %s", err, model.HintOf(err))
 	}
 }
 
@@ -170,13 +171,13 @@ func flagAdvice(c *cobra.Command, name string) string {
 		}
 	}
 	switch {
-	case among("y yes force dry-run confirm", name) && !destructive(c):
+	case cli.Among("y yes force dry-run confirm", name) && !destructive(c):
 		return c.CommandPath() + " needs no confirmation"
-	case among("y yes", name) && c.Flags().Lookup("confirm") != nil:
+	case cli.Among("y yes", name) && c.Flags().Lookup("confirm") != nil:
 		return "only --confirm confirms " + c.CommandPath()
-	case among("json yaml wide csv", name):
+	case cli.Among("json yaml wide csv", name):
 		return "did you mean -o " + name + "?"
-	case among("A all-namespaces", name):
+	case cli.Among("A all-namespaces", name):
 		return "ringctl reads one namespace, which --kube names"
 	case name == "kubeconfig":
 		return "set KUBECONFIG, and select the cluster with --kube [CONTEXT/]NAMESPACE"
@@ -187,7 +188,7 @@ func flagAdvice(c *cobra.Command, name string) string {
 	}
 	var harmless []string
 	c.Flags().VisitAll(func(f *pflag.Flag) {
-		if !f.Hidden && !among("yes force confirm remove enforce tls-insecure-skip-verify", f.Name) {
+		if !f.Hidden && !cli.Among("yes force confirm remove enforce tls-insecure-skip-verify", f.Name) {
 			harmless = append(harmless, f.Name)
 		}
 	})

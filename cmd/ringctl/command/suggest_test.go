@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
@@ -52,13 +53,13 @@ func TestSpellingSuggestsNothingDestructive(t *testing.T) {
 	testsize.OnlyLong(t)
 	env, _, _ := testEnv()
 	checked := 0
-	each(newRootCommand(newFactory(env)), func(c *cobra.Command) {
+	each(newRootCommand(cli.NewFactory(env)), func(c *cobra.Command) {
 		for i := 0; destructive(c) && i < len(c.Name()); i++ {
 			typo := c.Name()[:i] + c.Name()[i+1:]
 			env, _, stderr := testEnv(append(strings.Fields(c.Parent().CommandPath())[1:], typo)...)
 			Run(t.Context(), env)
 			_, hint, _ := strings.Cut(stderr.String(), "did you mean")
-			if checked++; among(strings.NewReplacer(",", "", "?", "").Replace(hint), c.Name()) {
+			if checked++; cli.Among(strings.NewReplacer(",", "", "?", "").Replace(hint), c.Name()) {
 				t.Errorf("%s: got %q, want no suggestion of %s", typo, stderr, c.CommandPath())
 			}
 		}

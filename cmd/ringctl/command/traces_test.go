@@ -19,6 +19,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/traces"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/internal/spans/traceapi"
 	"github.com/ringctl/ringctl/internal/testing/script"
@@ -27,7 +28,7 @@ import (
 )
 
 func init() {
-	kinds["TraceSearch"], kinds["Trace"] = &traceclient.Results{}, linkedTrace{}
+	kinds["TraceSearch"], kinds["Trace"] = &traceclient.Results{}, traces.LinkedTrace{}
 	kinds["TraceTransfer"] = traceclient.Transfer{}
 	kinds["TraceLosses"] = &traceapi.LossList{}
 	kinds["TraceDeletion"], kinds["TraceDeletions"], kinds["TracePinList"] = document.TraceDeletion{}, &traceapi.DeletionList{}, []traceapi.Pin{}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
 	"github.com/ringctl/ringctl/internal/support/release"
 )
@@ -44,15 +45,15 @@ func readBuild() buildInfo {
 	return b
 }
 
-func newVersionCommand(f *factory) *cobra.Command {
-	return withRules(&cobra.Command{
+func newVersionCommand(f *cli.Factory) *cobra.Command {
+	return cli.WithRules(&cobra.Command{
 		Use: "version", Short: "Print the version",
 		Example: "  ringctl version\n  ringctl version -o json",
 		RunE: func(*cobra.Command, []string) error {
 			b := readBuild()
 			t := &render.Table{Columns: []render.Column{{Title: "VERSION"}, {Title: "REVISION"}, {Title: "GO"}, {Title: "PLATFORM"}}}
 			t.Add(b.Version, b.Revision, b.Go, b.Platform)
-			return f.out.print(&render.Document{Kind: "Version", Data: b, Table: t, Names: []string{b.Version}})
+			return f.Out.Print(&render.Document{Kind: "Version", Data: b, Table: t, Names: []string{b.Version}})
 		},
-	}, unused(clusterFlags))
+	}, cli.Unused(cli.ClusterFlags))
 }

@@ -1,9 +1,16 @@
-package command
+// Package change has the commands that change rings, or restart their instances.
+//
+// Start with options.go. A change is planned, shown and confirmed, then applied and written to the audit log.
+package change
 
-import "github.com/spf13/cobra"
+import (
+	"github.com/spf13/cobra"
 
-// changeCommands returns the commands of this group.
-func changeCommands(f *factory) []*cobra.Command {
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
+)
+
+// Commands returns the commands of this group.
+func Commands(f *cli.Factory) []*cobra.Command {
 	return []*cobra.Command{
 		newForgetCommand(f),
 		newDrainInstanceCommand(f),

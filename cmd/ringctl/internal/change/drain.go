@@ -1,4 +1,4 @@
-package command
+package change
 
 import (
 	"context"
@@ -13,6 +13,7 @@ import (
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
 	"github.com/ringctl/ringctl/internal/support/shell"
 )
@@ -25,7 +26,7 @@ type drainOptions struct {
 	holder string
 }
 
-func newDrainCommand(f *factory, ring *string) *cobra.Command {
+func newDrainCommand(f *cli.Factory, ring *string) *cobra.Command {
 	o := drainOptions{changeOptions: newChangeOptions(f)}
 	c := &cobra.Command{
 		Use:   "drain PARTITION",
@@ -45,38 +46,40 @@ be reached, does not wait until queriers have seen the last block, and skips the
 
 The exit code is 0 when the drain is finished, and 1 while it is not safe to continue.`,
 		Example:           "  ringctl partition drain 3 --lock --yes\n  ringctl partition drain 3 --window 1h --ask http://live-store-zone-a-3:3200\n  ringctl partition drain 3 --follow 3h --remove --confirm=3",
-		ValidArgsFunction: f.completePartitions,
+		ValidArgsFunction: f.CompletePartitions,
 		RunE: func(c *cobra.Command, args []string) (err error) {
 			o.Ring = *ring
-			if o.Partition, err = parsePartition(args[0]); err != nil {
+			o.Partition, err = cli.ParsePartition(args[0])
+			if err != nil {
 				return err
 			}
 			return o.run(c.Context())
 		},
 	}
-	c.Flags().Var(durationValue(&o.Window, client.DefaultDrainWindow), "window",
+	c.Flags().Var(cli.DurationValue(&o.Window, client.DefaultDrainWindow), "window",
 		"how long the owners must keep running after the partition is deactivated, at least")
 	c.Flags().StringSliceVar(&o.OwnerURLs, "ask", nil,
 		"base `URLs` of the partition's tempod owners, if ringctl cannot find them")
 	c.Flags().BoolVar(&o.Lock, "lock", false, "lock the partition's state when it is deactivated")
 	c.Flags().BoolVar(&o.Remove, "remove", false, "remove the partition when that is safe")
-	c.Flags().Var(durationValue(&o.follow, 0), "follow", "keep running for at most this long, and run each step when it is due")
-	addHolderFlag(c, &o.holder)
+	c.Flags().Var(cli.DurationValue(&o.follow, 0), "follow",
+		"keep running for at most this long, and run each step when it is due")
+	cli.AddHolderFlag(c, &o.holder)
 	o.addFlags(c)
 	return c
 }
 
 func (o *drainOptions) run(ctx context.Context) error {
-	cl, err := o.cluster.client(ctx)
+	cl, err := o.Cluster.Client(ctx)
 	if err != nil {
 		return err
 	}
 	if o.Ring != "" {
 		if s, err := cl.Snapshot(ctx); err == nil { // --follow outlasts a cluster that cannot be read
-			o.Ring = o.namesIn(s).ring(o.Ring)
+			o.Ring = o.NamesIn(s).Ring(o.Ring)
 		}
 	}
-	o.Force, o.BuiltAt = o.force, o.dirs.Mark(o.drainMark(o.Ring, o.Partition))
+	o.Force, o.BuiltAt = o.force, o.Dirs.Mark(o.DrainMark(o.Ring, o.Partition))
 	if o.follow > 0 && !o.dryRun {
 		return o.followDrain(ctx, cl)
 	}
@@ -98,7 +101,7 @@ func (o *drainOptions) run(ctx context.Context) error {
 
 // takeLease takes the lease of the drain, unless the command changes nothing.
 func (o *drainOptions) takeLease(ctx context.Context, cl *client.Client) (release func(), err error) {
-	if o.dryRun || o.cluster.context.ReadOnly {
+	if o.dryRun || o.Cluster.Context.ReadOnly {
 		return func() {}, nil
 	}
 	h, err := cl.HoldDrain(ctx, o.DrainRequest, client.LeaseRequest{Holder: o.holder, Reason: o.reason})
@@ -111,8 +114,8 @@ func (o *drainOptions) remember(s *client.DrainStatus) {
 		return
 	}
 	o.BuiltAt = s.BuiltAt
-	if err := o.dirs.SetMark(o.drainMark(o.Ring, o.Partition), s.BuiltAt); err != nil {
-		o.out.message("warning: the next call waits for the queriers again, so use --follow: %v", err)
+	if err := o.Dirs.SetMark(o.DrainMark(o.Ring, o.Partition), s.BuiltAt); err != nil {
+		o.Out.Message("warning: the next call waits for the queriers again, so use --follow: %v", err)
 	}
 }
 
@@ -141,7 +144,7 @@ func (o *drainOptions) followDrain(ctx context.Context, cl *client.Client) error
 		}
 		if next != "" && next != last {
 			last = next
-			o.out.message("%s", next)
+			o.Out.Message("%s", next)
 		}
 	}})
 	switch {
@@ -157,7 +160,7 @@ func (o *drainOptions) followDrain(ctx context.Context, cl *client.Client) error
 func (o *drainOptions) printStatus(s *client.DrainStatus) error {
 	shown := *s
 	shown.Next = o.nextStep(s)
-	if err := o.out.print(drainDocument(&shown)); err != nil {
+	if err := o.Out.Print(drainDocument(&shown)); err != nil {
 		return err
 	}
 	if s.Finished(o.DrainRequest) {
@@ -198,7 +201,7 @@ func drainDocument(s *client.DrainStatus) *render.Document {
 func (o *drainOptions) keepLease(ctx context.Context, h *client.Hold, err error) (release func(), _ error) {
 	switch {
 	case errors.Is(err, client.ErrNoLeaseStore):
-		o.out.message("warning: %v; other callers do not see this step\nhint: %s", err, model.HintOf(err))
+		o.Out.Message("warning: %v; other callers do not see this step\nhint: %s", err, model.HintOf(err))
 		return func() {}, nil
 	case err != nil:
 		return nil, err
@@ -206,7 +209,7 @@ func (o *drainOptions) keepLease(ctx context.Context, h *client.Hold, err error)
 	end := h.Keep(ctx)
 	return func() {
 		if err := end(); err != nil {
-			o.out.message("warning: the lease remains until it expires: %v", err)
+			o.Out.Message("warning: the lease remains until it expires: %v", err)
 		}
 	}, nil
 }

@@ -1,4 +1,4 @@
-package command
+package change
 
 import (
 	"cmp"
@@ -13,6 +13,7 @@ import (
 
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 	"github.com/ringctl/ringctl/internal/support/humanize"
 )
@@ -20,13 +21,13 @@ import (
 // forgetOptions are the flags of ringctl forget.
 type forgetOptions struct {
 	changeOptions
-	selector
+	cli.Selector
 	maxChanges int
 	guard      time.Duration
 	everywhere bool
 }
 
-func newForgetCommand(f *factory) *cobra.Command {
+func newForgetCommand(f *cli.Factory) *cobra.Command {
 	o := forgetOptions{changeOptions: newChangeOptions(f)}
 	c := &cobra.Command{
 		Use:   "forget [RING] [MEMBER...]",
@@ -58,32 +59,32 @@ as distributors, if you select them with --older-than.`,
   ringctl forget distributor --state unhealthy --older-than 15m --confirm=distributor:4
   ringctl forget distributor --state unhealthy --older-than 1h --max-changes 5000 --ignore-not-found --yes
   ringctl forget ingester ingester-3 --yes --guard 10m`,
-		ValidArgsFunction: f.completeRingMembers,
+		ValidArgsFunction: f.CompleteRingMembers,
 		RunE:              func(c *cobra.Command, args []string) error { return o.run(c.Context(), args) },
 	}
-	o.selector.addFlags(c)
+	o.Selector.AddFlags(c)
 	o.changeOptions.addFlags(c)
 	o.addIgnoreFlag(c)
 	c.Flags().BoolVar(&o.everywhere, "everywhere", false, "remove the processes from all rings and as partition owners")
 	c.Flags().IntVar(&o.maxChanges, "max-changes", 10, "refuse to remove more instances than this")
-	c.Flags().Var(durationValue(&o.guard, 0), "guard", "keep watching for this long, and remove entries that return")
-	return withRules(c, unused("from kafka-config"))
+	c.Flags().Var(cli.DurationValue(&o.guard, 0), "guard", "keep watching for this long, and remove entries that return")
+	return cli.WithRules(c, cli.Unused("from kafka-config"))
 }
 
 func (o *forgetOptions) run(ctx context.Context, args []string) error {
-	if err := o.validate(); err != nil {
+	if err := o.Validate(); err != nil {
 		return err
 	}
-	if (o.empty() && len(args) == 0) || (!o.empty() && len(args) > 1) {
-		return usageError("name instances, or select them with --state, --zone, --older-than or --match")
+	if (o.Empty() && len(args) == 0) || (!o.Empty() && len(args) > 1) {
+		return cli.UsageError("name instances, or select them with --state, --zone, --older-than or --match")
 	}
-	cl, names, err := o.clientAndNames(ctx)
+	cl, names, err := o.ClientAndNames(ctx)
 	if err != nil {
 		return err
 	}
-	absent, args := names.cutAbsent(args, o.empty())
-	if o.ignoreNotFound && o.empty() && !o.everywhere && len(absent) == 0 {
-		if args = names.withoutMissing(args); len(args) == 0 {
+	absent, args := names.CutAbsent(args, o.Empty())
+	if o.ignoreNotFound && o.Empty() && !o.everywhere && len(absent) == 0 {
+		if args = names.WithoutMissing(args); len(args) == 0 {
 			return o.nothingToDo(ctx, cl, client.Forget)
 		}
 	}
@@ -95,7 +96,7 @@ func (o *forgetOptions) run(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
-	o.byAge = o.olderThan > 0
+	o.ByAge = o.OlderThan > 0
 	res, err := o.carryOut(ctx, cl, p)
 	if err != nil || res == nil || o.guard <= 0 || p.Pending() == 0 {
 		return err
@@ -105,9 +106,9 @@ func (o *forgetOptions) run(ctx context.Context, args []string) error {
 
 // requestWithAbsent is request for arguments from which the names of absent replicas were cut.
 func (o *forgetOptions) requestWithAbsent(
-	names namer, args []string, absent []ringapi.Absence,
+	names cli.Namer, args []string, absent []ringapi.Absence,
 ) (req client.ForgetRequest, err error) {
-	ring, others := names.cutRing(args)
+	ring, others := names.CutRing(args)
 	if len(absent) == 0 || len(others) > 0 || (ring != "" && o.everywhere) {
 		req, err = o.request(names, args)
 	} else if o.everywhere {
@@ -121,53 +122,53 @@ func (o *forgetOptions) requestWithAbsent(
 	return req, err
 }
 
-func (o *forgetOptions) request(names namer, args []string) (req client.ForgetRequest, err error) {
+func (o *forgetOptions) request(names cli.Namer, args []string) (req client.ForgetRequest, err error) {
 	req.MaxChanges, req.Everywhere, req.IgnoreMissing = o.maxChanges, o.everywhere, o.ignoreNotFound
 	if o.everywhere {
 		return o.requestEverywhere(req, names, args)
 	}
-	if o.empty() {
-		req.Ring, req.IDs, err = names.ringAndInstances(onlyRing, args)
-		if e, ok := errors.AsType[*model.Error](err); ok && errors.Is(err, errSeveralRings) {
+	if o.Empty() {
+		req.Ring, req.IDs, err = names.RingAndInstances(cli.OnlyRing, args)
+		if e, ok := errors.AsType[*model.Error](err); ok && errors.Is(err, cli.ErrSeveralRings) {
 			e.Hint += ", or add --everywhere to remove all entries"
 		}
 		return req, err
 	}
-	req.Ring, req.Select = names.ring(first(args)), o.selects
+	req.Ring, req.Select = names.Ring(cli.First(args)), o.Selects
 	if len(args) == 0 {
-		r, err := names.ringOf(onlyRing)
+		r, err := names.RingOf(cli.OnlyRing)
 		if err != nil {
 			return req, err
 		}
 		req.Ring = r.Name
 	}
-	o.resolveNames(names, req.Ring)
+	o.ResolveNames(names, req.Ring)
 	return req, nil
 }
 
-func (o *forgetOptions) requestEverywhere(req client.ForgetRequest, names namer,
+func (o *forgetOptions) requestEverywhere(req client.ForgetRequest, names cli.Namer,
 	args []string) (_ client.ForgetRequest, err error) {
-	switch ring, _ := names.cutRing(args); {
+	switch ring, _ := names.CutRing(args); {
 	case ring != "":
-		return req, usageError("--everywhere applies to all rings; leave out the ring %s", ring)
-	case o.empty():
-		req.IDs, err = names.instances("", args...)
+		return req, cli.UsageError("--everywhere applies to all rings; leave out the ring %s", ring)
+	case o.Empty():
+		req.IDs, err = names.Instances("", args...)
 		return req, err
 	case len(args) > 0:
-		return req, usageError("name instances or select them, but not both")
+		return req, cli.UsageError("name instances or select them, but not both")
 	}
-	req.Select = o.selects
-	o.resolveNames(names, "")
+	req.Select = o.Selects
+	o.ResolveNames(names, "")
 	return req, nil
 }
 
 // watchForReturn removes entries that members bring back, and reports which member did.
 func (o *forgetOptions) watchForReturn(ctx context.Context, cl *client.Client, p *client.Plan) error {
-	o.out.message("watching for %s whether the entry returns", humanize.Duration(o.guard))
+	o.Out.Message("watching for %s whether the entry returns", humanize.Duration(o.guard))
 	returned := map[string]client.Resurrection{}
 	err := cl.Guard(ctx, p, o.guard, func(r client.Resurrection) {
 		if _, known := returned[r.ID+r.Member]; !known {
-			o.out.message("%s", describeReturn(&r))
+			o.Out.Message("%s", describeReturn(&r))
 		}
 		returned[r.ID+r.Member] = r
 	})
@@ -180,9 +181,9 @@ func (o *forgetOptions) watchForReturn(ctx context.Context, cl *client.Client, p
 	case err != nil:
 		return err
 	case len(returned) == 0:
-		o.out.message("no entry returned within %s", humanize.Duration(o.guard.Round(time.Second)))
+		o.Out.Message("no entry returned within %s", humanize.Duration(o.guard.Round(time.Second)))
 	default:
-		o.out.message("the entry is gone from all views again")
+		o.Out.Message("the entry is gone from all views again")
 	}
 	return nil
 }

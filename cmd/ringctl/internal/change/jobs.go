@@ -1,4 +1,4 @@
-package command
+package change
 
 import (
 	"context"
@@ -10,6 +10,7 @@ import (
 
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
 	"github.com/ringctl/ringctl/internal/ops/resolve"
 )
@@ -24,15 +25,16 @@ type jobOptions struct {
 func (o *jobOptions) addFlags(c *cobra.Command) {
 	o.addPlanFlags(c)
 	o.addYesFlag(c)
-	addHolderFlag(c, &o.holder)
-	c.Flags().Var(durationValue(&o.max, 0), "max", "stop following the job after this time; repeat the command to resume (default: no limit)")
+	cli.AddHolderFlag(c, &o.holder)
+	c.Flags().Var(cli.DurationValue(&o.max, 0), "max",
+		"stop following the job after this time; repeat the command to resume (default: no limit)")
 }
 
 func (o *jobOptions) lease() client.LeaseRequest {
 	return client.LeaseRequest{Holder: o.holder, Reason: o.reason}
 }
 
-func newDrainInstanceCommand(f *factory) *cobra.Command {
+func newDrainInstanceCommand(f *cli.Factory) *cobra.Command {
 	o := jobOptions{changeOptions: newChangeOptions(f)}
 	var undo, leave bool
 	c := &cobra.Command{
@@ -51,9 +53,9 @@ that. The command waits until the ingester's upload is confirmed, which takes up
 The exit code is 0 when the instance can stop, and 1 if it is drained but its process is still needed. On Cortex
 without --leave, the exit code is 1 as soon as the ingester is read-only.`,
 		Example:           "  ringctl drain ingester-zone-a-3 --dry-run\n  ringctl drain ingester-zone-a-3 --yes --reason 'scale down'\n  ringctl drain ingester-zone-a-3 --undo --yes",
-		ValidArgsFunction: f.completeInstances,
+		ValidArgsFunction: f.CompleteInstances,
 		RunE: func(c *cobra.Command, args []string) error {
-			s, err := o.run(c.Context(), func(cl *client.Client, names namer) (*client.Plan, error) {
+			s, err := o.run(c.Context(), func(cl *client.Client, names cli.Namer) (*client.Plan, error) {
 				req, err := drainedInstance(names, args)
 				if err != nil {
 					return nil, err
@@ -70,26 +72,26 @@ without --leave, the exit code is 1 as soon as the ingester is read-only.`,
 	c.Flags().BoolVar(&undo, "undo", false, "let the instance receive writes again")
 	c.Flags().BoolVar(&leave, "leave", false, "also make a Mimir or Cortex ingester upload its data and leave the ring")
 	o.addFlags(c)
-	return withRules(c, unused("from"), unusedWith("max", "dry-run"), unusedWith("leave", "undo"))
+	return cli.WithRules(c, cli.Unused("from"), cli.UnusedWith("max", "dry-run"), cli.UnusedWith("leave", "undo"))
 }
 
 // drainedInstance reads the arguments of ringctl drain.
-func drainedInstance(names namer, args []string) (req client.InstanceDrainRequest, err error) {
+func drainedInstance(names cli.Namer, args []string) (req client.InstanceDrainRequest, err error) {
 	if len(args) == 2 {
-		if names.isInstance(args[0]) && len(resolve.Rings(names.view, args[0])) == 0 {
-			return req, usageError("this command takes one instance, not 2")
+		if names.IsInstance(args[0]) && len(resolve.Rings(names.View, args[0])) == 0 {
+			return req, cli.UsageError("this command takes one instance, not 2")
 		}
-		r, err := findRing(names.view, args[0])
+		r, err := cli.FindRing(names.View, args[0])
 		if err != nil {
 			return req, err
 		}
 		req.Ring = r.Name
 	}
-	req.ID, err = names.instance(req.Ring, args[len(args)-1])
+	req.ID, err = names.Instance(req.Ring, args[len(args)-1])
 	return req, err
 }
 
-func newRebalanceCommand(f *factory) *cobra.Command {
+func newRebalanceCommand(f *cli.Factory) *cobra.Command {
 	o := jobOptions{changeOptions: newChangeOptions(f)}
 	var req client.RebalanceRequest
 	c := &cobra.Command{
@@ -101,13 +103,13 @@ ingester does not serve. It can be interrupted and repeated at any time.
 
 The exit code is 1 if the ingesters have too few tokens to reach the goal.`,
 		Example:           "  ringctl rebalance --dry-run\n  ringctl rebalance --yes\n  ringctl rebalance --spread 5 --step 1 --max 10m --yes",
-		ValidArgsFunction: f.completeRings,
+		ValidArgsFunction: f.CompleteRings,
 		RunE: func(c *cobra.Command, args []string) error {
 			if req.Spread == 0 || req.Step == 0 {
-				return usageError("invalid --spread or --step 0: use 0.1 to 100")
+				return cli.UsageError("invalid --spread or --step 0: use 0.1 to 100")
 			}
-			s, err := o.run(c.Context(), func(cl *client.Client, names namer) (*client.Plan, error) {
-				req.Ring, req.Lease = names.ring(first(args)), o.lease()
+			s, err := o.run(c.Context(), func(cl *client.Client, names cli.Namer) (*client.Plan, error) {
+				req.Ring, req.Lease = names.Ring(cli.First(args)), o.lease()
 				return cl.PlanRebalance(c.Context(), req)
 			})
 			if s != nil && s.Spread > req.Spread {
@@ -120,13 +122,13 @@ The exit code is 1 if the ingesters have too few tokens to reach the goal.`,
 		"the allowed difference between the largest and the smallest share, in `percent` of the mean")
 	c.Flags().Float64Var(&req.Step, "step", client.DefaultStep, "the `percent` of a zone's keys that one move may give to other instances")
 	o.addFlags(c)
-	return withRules(c, unused("from kafka-config"), unusedWith("max", "dry-run"))
+	return cli.WithRules(c, cli.Unused("from kafka-config"), cli.UnusedWith("max", "dry-run"))
 }
 
 // run plans, confirms and follows a job, and prints its outcome. The status is nil with --dry-run and after an error.
 func (o *jobOptions) run(ctx context.Context,
-	plan func(*client.Client, namer) (*client.Plan, error)) (*client.JobStatus, error) {
-	cl, names, err := o.clientAndNames(ctx)
+	plan func(*client.Client, cli.Namer) (*client.Plan, error)) (*client.JobStatus, error) {
+	cl, names, err := o.ClientAndNames(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -136,22 +138,22 @@ func (o *jobOptions) run(ctx context.Context,
 	}
 	o.showPlan(p)
 	if o.dryRun {
-		return nil, errors.Join(o.out.print(planDocument(p)), p.Allowed(o.force))
+		return nil, errors.Join(o.Out.Print(planDocument(p)), p.Allowed(o.force))
 	}
-	if err := o.checkWritable(p.Action); err != nil {
+	if err := o.CheckWritable(p.Action); err != nil {
 		return nil, err
 	}
 	if err := p.Allowed(o.force); err != nil {
 		return nil, err
 	}
-	if err := o.askToConfirm(ctx, p); err != nil {
+	if err := o.AskToConfirm(ctx, p); err != nil {
 		return nil, err
 	}
 	s, err := o.follow(ctx, cl, p)
 	if err != nil {
 		return nil, err
 	}
-	if err := o.out.print(jobDocument(s)); err != nil {
+	if err := o.Out.Print(jobDocument(s)); err != nil {
 		return nil, err
 	}
 	return s, nil
@@ -171,7 +173,7 @@ func (o *jobOptions) follow(ctx context.Context, cl *client.Client, p *client.Pl
 		case pr.Made != nil:
 			o.logChange(pr.Made, nil)
 			s := pr.Made.Plan.Steps[0]
-			o.out.message("%s: %s -> %s", s.ID, s.Before, s.After)
+			o.Out.Message("%s: %s -> %s", s.ID, s.Before, s.After)
 		case pr.Err != nil:
 			next = fmt.Sprintf("retrying: %v", pr.Err)
 		default:
@@ -179,7 +181,7 @@ func (o *jobOptions) follow(ctx context.Context, cl *client.Client, p *client.Pl
 		}
 		if next != last {
 			last = next
-			o.out.message("%s", next)
+			o.Out.Message("%s", next)
 		}
 	}})
 	switch {

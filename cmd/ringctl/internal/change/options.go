@@ -1,4 +1,4 @@
-package command
+package change
 
 import (
 	"context"
@@ -10,11 +10,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ringctl/ringctl/client"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 )
 
 // changeOptions belong to commands that change a ring: they show a plan, confirm it, apply it and write the audit log.
 type changeOptions struct {
-	confirmOptions
+	cli.ConfirmOptions
 	command        string // for the audit log
 	dryRun, force  bool
 	noWait         bool
@@ -23,8 +24,8 @@ type changeOptions struct {
 	wait           time.Duration
 }
 
-func newChangeOptions(f *factory) changeOptions {
-	return changeOptions{confirmOptions: confirmOptions{factory: f}}
+func newChangeOptions(f *cli.Factory) changeOptions {
+	return changeOptions{ConfirmOptions: cli.ConfirmOptions{Factory: f}}
 }
 
 func (o *changeOptions) addFlags(c *cobra.Command) {
@@ -36,13 +37,13 @@ func (o *changeOptions) addFlags(c *cobra.Command) {
 func (o *changeOptions) addDangerousFlags(c *cobra.Command, confirmUsage string) {
 	o.addPlanFlags(c)
 	f := c.Flags()
-	f.StringVar(&o.confirm, "confirm", "", confirmUsage)
-	f.Var(durationValue(&o.wait, 30*time.Second), "wait", "how long to wait until all nodes agree")
+	f.StringVar(&o.Confirm, "confirm", "", confirmUsage)
+	f.Var(cli.DurationValue(&o.wait, 30*time.Second), "wait", "how long to wait until all nodes agree")
 	f.BoolVar(&o.noWait, "no-wait", false, "do not wait until all nodes agree")
 }
 
 func (o *changeOptions) addYesFlag(c *cobra.Command) {
-	c.Flags().BoolVarP(&o.yes, "yes", "y", false, "confirm without a prompt")
+	c.Flags().BoolVarP(&o.Yes, "yes", "y", false, "confirm without a prompt")
 }
 
 // addIgnoreFlag adds the flag of commands that remove something.
@@ -69,17 +70,18 @@ func (o *changeOptions) addPlanFlags(c *cobra.Command) {
 func (o *changeOptions) carryOut(ctx context.Context, cl *client.Client, p *client.Plan) (*client.Result, error) {
 	res, err := o.confirmAndApply(ctx, cl, p)
 	if o.dryRun {
-		return nil, errors.Join(o.out.print(planDocument(p)), err)
+		return nil, errors.Join(o.Out.Print(planDocument(p)), err)
 	}
 	if res == nil {
 		return nil, err
 	}
-	if printErr := o.out.print(resultDocument(res)); printErr != nil {
+	if printErr := o.Out.Print(resultDocument(res)); printErr != nil {
 		return res, printErr
 	}
 	missed := func(c client.Check) bool { return c.Name == "views" && c.Level == client.Warn }
-	if len(p.Unread) > 0 && slices.ContainsFunc(p.Checks, missed) && o.out.format.ForPeople() {
-		o.out.message("unreachable, so gossip has to deliver the change to them: %s (verify with ringctl views)", strings.Join(p.Unread, ", "))
+	if len(p.Unread) > 0 && slices.ContainsFunc(p.Checks, missed) && o.Out.Format.ForPeople() {
+		o.Out.Message("unreachable, so gossip has to deliver the change to them: %s (verify with ringctl views)",
+			strings.Join(p.Unread, ", "))
 	}
 	return res, err
 }
@@ -88,14 +90,14 @@ func (o *changeOptions) carryOut(ctx context.Context, cl *client.Client, p *clie
 func (o *changeOptions) confirmAndApply(ctx context.Context, cl *client.Client, p *client.Plan) (*client.Result, error) {
 	o.showPlan(p)
 	if !o.dryRun {
-		if err := o.checkWritable(p.Action); err != nil {
+		if err := o.CheckWritable(p.Action); err != nil {
 			return nil, err
 		}
 	}
 	if err := p.Allowed(o.force); err != nil || o.dryRun {
 		return nil, err
 	}
-	if err := o.askToConfirm(ctx, p); err != nil {
+	if err := o.AskToConfirm(ctx, p); err != nil {
 		return nil, err
 	}
 	return o.applyConfirmed(ctx, cl, p)
@@ -112,8 +114,8 @@ func (o *changeOptions) applyConfirmed(ctx context.Context, cl *client.Client, p
 
 // logChange writes a change that was made to the audit log.
 func (o *changeOptions) logChange(res *client.Result, failure error) {
-	if err := o.audit(res, o.command, o.reason, o.force, failure); err != nil {
-		o.out.message("warning: the change was made but could not be written to the audit log: %v", err)
+	if err := o.Audit(res, o.command, o.reason, o.force, failure); err != nil {
+		o.Out.Message("warning: the change was made but could not be written to the audit log: %v", err)
 	}
 }
 
@@ -124,9 +126,9 @@ func (o *changeOptions) applyOptions() client.ApplyOptions {
 	}
 	last := -1
 	opts.Progress = func(p client.Progress) {
-		if p.Done != last && o.out.format.ForPeople() {
+		if p.Done != last && o.Out.Format.ForPeople() {
 			last = p.Done
-			o.out.message("%d of %d members agree", p.Done, p.Total)
+			o.Out.Message("%d of %d members agree", p.Done, p.Total)
 		}
 	}
 	return opts

@@ -1,4 +1,4 @@
-package command
+package change
 
 import (
 	"cmp"
@@ -41,21 +41,21 @@ func resultDocument(r *client.Result) *render.Document {
 
 // showPlan prints the steps and checks of a plan as messages.
 func (o *changeOptions) showPlan(p *client.Plan) {
-	if !o.out.format.ForPeople() {
+	if !o.Out.Format.ForPeople() {
 		return
 	}
 	if len(p.Steps) == 0 {
-		o.out.message("%s: nothing to do", p.Action)
+		o.Out.Message("%s: nothing to do", p.Action)
 	}
 	for _, s := range p.Steps {
 		action, ring := cmp.Or(s.Action, p.Action), cmp.Or(s.Ring, p.Ring)
 		switch {
 		case s.Skip:
-			o.out.message("%s %s in %s: nothing to do (%s)", action, s.ID, ring, s.Before)
+			o.Out.Message("%s %s in %s: nothing to do (%s)", action, s.ID, ring, s.Before)
 		case s.Ring != "":
-			o.out.message("%s %s in %s (%s)", action, s.ID, ring, s.Before)
+			o.Out.Message("%s %s in %s (%s)", action, s.ID, ring, s.Before)
 		default:
-			o.out.message("%s %s in %s (%s)\n  now:  %s\n  then: %s", action, s.ID, ring, p.Key, s.Before, s.After)
+			o.Out.Message("%s %s in %s (%s)\n  now:  %s\n  then: %s", action, s.ID, ring, p.Key, s.Before, s.After)
 		}
 	}
 	for _, ch := range p.Checks {
@@ -64,7 +64,7 @@ func (o *changeOptions) showPlan(p *client.Plan) {
 		if ch.ID != "" && slices.ContainsFunc(p.Steps, func(s client.Step) bool { return s.ID != p.Steps[0].ID }) {
 			where = ch.ID + ": "
 		}
-		level := render.Paint(o.out.colorStderr(), tone, string(ch.Level))
-		o.out.message("  [%s] %s: %s%s", level, ch.Name, where, o.out.asTyped(ch.Text))
+		level := render.Paint(o.Out.ColorStderr(), tone, string(ch.Level))
+		o.Out.Message("  [%s] %s: %s%s", level, ch.Name, where, o.Out.AsTyped(ch.Text))
 	}
 }

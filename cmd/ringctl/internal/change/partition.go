@@ -1,4 +1,4 @@
-package command
+package change
 
 import (
 	"context"
@@ -8,9 +8,10 @@ import (
 
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 )
 
-func newPartitionCommand(f *factory) *cobra.Command {
+func newPartitionCommand(f *cli.Factory) *cobra.Command {
 	ring := ""
 	c := &cobra.Command{
 		Use:   "partition",
@@ -23,7 +24,7 @@ polls all nodes until they agree.`,
 	}
 	c.PersistentFlags().StringVar(&ring, "ring", "", "the partition `ring`, if there are several")
 	_ = c.RegisterFlagCompletionFunc("ring", func(c *cobra.Command, _ []string, _ string) ([]string, cobra.ShellCompDirective) {
-		return f.namesFromCluster(c, partitionRingNames)
+		return f.NamesFromCluster(c, cli.PartitionRingNames)
 	})
 	c.AddCommand(
 		newPartitionEditCommand(f, client.Activate, "activate", "Send new data to a partition", &ring),
@@ -34,7 +35,7 @@ polls all nodes until they agree.`,
 		newDrainCommand(f, &ring),
 		newOwnerCommand(f, &ring),
 	)
-	return withRules(c, unused("from"))
+	return cli.WithRules(c, cli.Unused("from"))
 }
 
 // partitionOptions are the flags of the commands that change one partition or owner.
@@ -43,7 +44,7 @@ type partitionOptions struct {
 	client.PartitionRequest
 }
 
-func newPartitionEditCommand(f *factory, action client.Action, verb, short string, ring *string) *cobra.Command {
+func newPartitionEditCommand(f *cli.Factory, action client.Action, verb, short string, ring *string) *cobra.Command {
 	o := partitionOptions{changeOptions: newChangeOptions(f), PartitionRequest: client.PartitionRequest{Action: action}}
 	flag := "--yes"
 	if action == client.RemovePartition {
@@ -53,10 +54,11 @@ func newPartitionEditCommand(f *factory, action client.Action, verb, short strin
 		Use:               verb + " PARTITION",
 		Short:             short,
 		Example:           fmt.Sprintf("  ringctl partition %s 3 --dry-run\n  ringctl partition %s 3 %s", verb, verb, flag),
-		ValidArgsFunction: f.completePartitions,
+		ValidArgsFunction: f.CompletePartitions,
 		RunE: func(c *cobra.Command, args []string) (err error) {
 			o.Ring = *ring
-			if o.Partition, err = parsePartition(args[0]); err != nil {
+			o.Partition, err = cli.ParsePartition(args[0])
+			if err != nil {
 				return err
 			}
 			return o.run(c.Context())
@@ -74,8 +76,9 @@ func newPartitionEditCommand(f *factory, action client.Action, verb, short strin
 	return c
 }
 
-func newOwnerCommand(f *factory, ring *string) *cobra.Command {
-	o := partitionOptions{changeOptions: newChangeOptions(f), PartitionRequest: client.PartitionRequest{Action: client.RemoveOwner}}
+func newOwnerCommand(f *cli.Factory, ring *string) *cobra.Command {
+	o := partitionOptions{changeOptions: newChangeOptions(f),
+		PartitionRequest: client.PartitionRequest{Action: client.RemoveOwner}}
 	owner := &cobra.Command{
 		Use: "owner", Short: "Change the owners of partitions",
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() },
@@ -86,7 +89,7 @@ func newOwnerCommand(f *factory, ring *string) *cobra.Command {
 		Long: `Remove an owner from its partition. Its instance must be gone: an instance registers as an owner only when it starts, so the data
 of a running one could not be read until it restarts.`,
 		Example:           "  ringctl partition owner remove live-store-zone-a-3 --dry-run\n  ringctl partition owner remove live-store-zone-a-3 --yes",
-		ValidArgsFunction: f.completeOwners,
+		ValidArgsFunction: f.CompleteOwners,
 		RunE: func(c *cobra.Command, args []string) error {
 			o.Ring, o.Owner = *ring, args[0]
 			return o.run(c.Context())
@@ -99,18 +102,18 @@ of a running one could not be read until it restarts.`,
 }
 
 func (o *partitionOptions) run(ctx context.Context) error {
-	cl, names, err := o.clientAndNames(ctx)
+	cl, names, err := o.ClientAndNames(ctx)
 	if err != nil {
 		return err
 	}
-	o.Ring = names.ring(o.Ring)
-	o.Owner, err = names.instance("", o.Owner) // "" stays
+	o.Ring = names.Ring(o.Ring)
+	o.Owner, err = names.Instance("", o.Owner) // "" stays
 	if err != nil {
 		return err
 	}
 	p, err := cl.PlanPartition(ctx, o.PartitionRequest)
-	_, hasRing := names.view.PartitionRing(o.Ring)
-	hasRing = hasRing || (o.Ring == "" && len(names.view.PartitionRings) == 1)
+	_, hasRing := names.View.PartitionRing(o.Ring)
+	hasRing = hasRing || (o.Ring == "" && len(names.View.PartitionRings) == 1)
 	if o.ignoreNotFound && hasRing && model.CodeOf(err) == model.CodeNotFound { // a wrong ring stays an error
 		return o.nothingToDo(ctx, cl, o.Action)
 	}

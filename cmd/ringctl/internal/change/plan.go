@@ -1,4 +1,4 @@
-package command
+package change
 
 import (
 	"bytes"
@@ -16,6 +16,7 @@ import (
 
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
 	"github.com/ringctl/ringctl/internal/ops/resolve"
 	"github.com/ringctl/ringctl/internal/support/shell"
@@ -28,11 +29,11 @@ type planFile struct {
 	Kind       string `json:"kind"` // "StagedChanges"
 	// Undoes names the plan that an undo file reverts.
 	Undoes  string          `json:"undoes,omitempty"`
-	Changes []plannedChange `json:"changes"`
+	Changes []PlannedChange `json:"changes"`
 }
 
-// plannedChange is one change and the state of the entry when it was planned: a document of kind StagedChanges.
-type plannedChange struct {
+// PlannedChange is one change and the state of the entry when it was planned: a document of kind StagedChanges.
+type PlannedChange struct {
 	Action client.Action `json:"action"`
 	Ring   string        `json:"ring"`
 	ID     string        `json:"id"`
@@ -115,14 +116,14 @@ func (f *planFile) save(path string) error {
 }
 
 // plan checks one change against the cluster. The checks assume that the plan after, if any, has been applied.
-func (s *plannedChange) plan(ctx context.Context, cl *client.Client, after *client.Plan) (*client.Plan, error) {
+func (s *PlannedChange) plan(ctx context.Context, cl *client.Client, after *client.Plan) (*client.Plan, error) {
 	switch s.Action {
 	case client.Forget:
 		return cl.PlanForget(ctx, client.ForgetRequest{Ring: s.Ring, IDs: []string{s.ID}, After: after})
 	case client.RemoveOwner:
 		return cl.PlanPartition(ctx, client.PartitionRequest{Ring: s.Ring, Owner: s.ID, Action: s.Action, After: after})
 	case client.Activate, client.Deactivate, client.Lock, client.Unlock, client.RemovePartition:
-		id, err := parsePartition(s.ID)
+		id, err := cli.ParsePartition(s.ID)
 		if err != nil {
 			return nil, err
 		}
@@ -135,11 +136,11 @@ func (s *plannedChange) plan(ctx context.Context, cl *client.Client, after *clie
 }
 
 func unknownAction(a client.Action) error {
-	return usageError("unknown action %q: use %s", a, strings.Join(plannableActions(), ", "))
+	return cli.UsageError("unknown action %q: use %s", a, strings.Join(plannableActions(), ", "))
 }
 
 // checkEntry refuses a change whose entry is no longer the one that was planned.
-func (s *plannedChange) checkEntry(p *client.Plan) error {
+func (s *PlannedChange) checkEntry(p *client.Plan) error {
 	if step := &p.Steps[0]; s.Fingerprint != "" && !s.follows && !step.Skip && step.Fingerprint != s.Fingerprint {
 		return model.Fail(model.CodeRefused, string(s.Action)+" "+s.ID, "plan it again with ringctl plan create",
 			"the entry has changed since it was planned: it was %q, now it is %q", s.Before, step.Before)
@@ -161,7 +162,7 @@ type planEntry struct {
 }
 
 // next checks one more change. The caller decides whether the checks of the result allow it.
-func (r *rehearsal) next(ctx context.Context, s *plannedChange) (*client.Plan, error) {
+func (r *rehearsal) next(ctx context.Context, s *PlannedChange) (*client.Plan, error) {
 	p, err := s.plan(ctx, r.client, r.last)
 	if err != nil {
 		return nil, err
@@ -176,7 +177,7 @@ func plannableActions() []string {
 	return []string{"forget", "activate", "deactivate", "lock", "unlock", "remove-partition", "remove-owner"}
 }
 
-func newPlanCommand(f *factory) *cobra.Command {
+func newPlanCommand(f *cli.Factory) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "plan",
 		Short: "Plan changes in a file, apply them together, and undo them",
@@ -186,7 +187,7 @@ it is refused if the entry has changed since.`,
 		RunE:    func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
 	c.AddCommand(newPlanCreateCommand(f), newPlanApplyCommand(f), newPlanUndoCommand(f))
-	return withRules(c, unused("from"))
+	return cli.WithRules(c, cli.Unused("from"))
 }
 
 // planCreateOptions are the flags of ringctl plan create.
@@ -196,7 +197,7 @@ type planCreateOptions struct {
 	lock bool
 }
 
-func newPlanCreateCommand(f *factory) *cobra.Command {
+func newPlanCreateCommand(f *cli.Factory) *cobra.Command {
 	o := planCreateOptions{changeOptions: newChangeOptions(f)}
 	c := &cobra.Command{
 		Use:   "create ACTION [RING] ID...",
@@ -211,9 +212,9 @@ remove-owner.`,
 			case 0:
 				return plannableActions(), cobra.ShellCompDirectiveNoFileComp
 			case 1:
-				return f.completeAnyRing(c, nil, partial)
+				return f.CompleteAnyRing(c, nil, partial)
 			}
-			return f.completeRingMembers(c, args[1:], partial)
+			return f.CompleteRingMembers(c, args[1:], partial)
 		},
 	}
 	c.Flags().StringVar(&o.file, "file", "ringctl.plan", "the plan `file`")
@@ -223,29 +224,29 @@ remove-owner.`,
 }
 
 // plannedEntries reads the ring and the instances, partitions or owners of an action.
-func plannedEntries(names namer, action client.Action, words []string) (ring string, ids []string, err error) {
+func plannedEntries(names cli.Namer, action client.Action, words []string) (ring string, ids []string, err error) {
 	if action == client.Forget {
-		return names.ringAndInstances(onlyRing, words)
+		return names.RingAndInstances(cli.OnlyRing, words)
 	}
-	_, notNumber := parsePartition(resolve.Split(names.view, words[0])[0])
-	if len(words) > 1 && notNumber != nil && !names.isInstance(words[0]) {
-		ring, words = names.ring(words[0]), words[1:]
+	_, notNumber := cli.ParsePartition(resolve.Split(names.View, words[0])[0])
+	if len(words) > 1 && notNumber != nil && !names.IsInstance(words[0]) {
+		ring, words = names.Ring(words[0]), words[1:]
 	}
 	if action == client.RemoveOwner {
-		ids, err = names.instances("", words...)
+		ids, err = names.Instances("", words...)
 		return ring, ids, err
 	}
-	return ring, resolve.Split(names.view, words...), nil
+	return ring, resolve.Split(names.View, words...), nil
 }
 
 func (o *planCreateOptions) run(ctx context.Context, action string, words []string) error {
 	if a := client.Action(action); o.lock && a != client.Activate && a != client.Deactivate {
-		return usageError("--lock applies only to activate and deactivate")
+		return cli.UsageError("--lock applies only to activate and deactivate")
 	}
 	if !slices.Contains(plannableActions(), action) {
 		return unknownAction(client.Action(action))
 	}
-	cl, names, err := o.clientAndNames(ctx)
+	cl, names, err := o.ClientAndNames(ctx)
 	if err != nil {
 		return err
 	}
@@ -267,7 +268,7 @@ func (o *planCreateOptions) run(ctx context.Context, action string, words []stri
 		}
 	}
 	for _, id := range ids {
-		s := plannedChange{Action: client.Action(action), Ring: ring, ID: id, Lock: o.lock}
+		s := PlannedChange{Action: client.Action(action), Ring: ring, ID: id, Lock: o.lock}
 		p, err := r.next(ctx, &s)
 		if err != nil {
 			return err
@@ -285,8 +286,9 @@ func (o *planCreateOptions) run(ctx context.Context, action string, words []stri
 	if err := f.save(o.file); err != nil {
 		return err
 	}
-	o.out.message("%s planned in %s; apply with ringctl plan apply %s --confirm=%d", model.Plural(len(f.Changes), "change"), o.file, shell.Quote(o.file), len(f.Changes))
-	return o.out.print(planFileDocument(f))
+	o.Out.Message("%s planned in %s; apply with ringctl plan apply %s --confirm=%d",
+		model.Plural(len(f.Changes), "change"), o.file, shell.Quote(o.file), len(f.Changes))
+	return o.Out.Print(planFileDocument(f))
 }
 
 func planFileDocument(f *planFile) *render.Document {

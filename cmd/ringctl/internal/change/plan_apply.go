@@ -1,4 +1,4 @@
-package command
+package change
 
 import (
 	"cmp"
@@ -15,6 +15,7 @@ import (
 
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
 	"github.com/ringctl/ringctl/internal/support/shell"
 )
@@ -27,7 +28,7 @@ type planApplyOptions struct {
 	undo bool
 }
 
-func newPlanApplyCommand(f *factory) *cobra.Command {
+func newPlanApplyCommand(f *cli.Factory) *cobra.Command {
 	o := planApplyOptions{changeOptions: newChangeOptions(f)}
 	c := &cobra.Command{
 		Use: "apply FILE", Short: "Apply a plan file and write the file that undoes it",
@@ -44,7 +45,7 @@ failed in the meantime, the exit code is 10, and the message lists the changes t
 	return c
 }
 
-func newPlanUndoCommand(f *factory) *cobra.Command {
+func newPlanUndoCommand(f *cli.Factory) *cobra.Command {
 	o := planApplyOptions{changeOptions: newChangeOptions(f), undo: true}
 	c := &cobra.Command{
 		Use: "undo FILE", Short: "Revert an applied plan",
@@ -64,12 +65,12 @@ func (o *planApplyOptions) run(ctx context.Context, path string) error {
 	if o.undo && f.Undoes == "" {
 		return &model.Error{Code: model.CodeUsage, Err: fmt.Errorf("%s is not an undo file", path), Hint: fmt.Sprintf("ringctl plan undo %s.undo reverts it", path)}
 	}
-	cl, err := o.cluster.client(ctx)
+	cl, err := o.Cluster.Client(ctx)
 	if err != nil {
 		return err
 	}
 	count := strconv.Itoa(len(f.Changes))
-	if !o.dryRun && o.confirm != count {
+	if !o.dryRun && o.Confirm != count {
 		return &model.Error{Code: model.CodeConfirm, Op: path, Err: fmt.Errorf("%s not confirmed, nothing was changed", model.Plural(len(f.Changes), "change")),
 			Hint: "add --confirm=" + count + " (or --dry-run to run only the checks)"}
 	}
@@ -81,7 +82,7 @@ func (o *planApplyOptions) run(ctx context.Context, path string) error {
 			return err
 		}
 	}
-	return o.out.print(planFileDocument(f))
+	return o.Out.Print(planFileDocument(f))
 }
 
 // check refuses a plan that cannot be applied to its end. It changes nothing.
@@ -103,10 +104,10 @@ func (o *planApplyOptions) check(ctx context.Context, cl *client.Client, f *plan
 	if o.dryRun || !changes {
 		return nil
 	}
-	if err := o.checkWritable(f.Changes[0].Action); err != nil {
+	if err := o.CheckWritable(f.Changes[0].Action); err != nil {
 		return err
 	}
-	reversible := func(s plannedChange) bool {
+	reversible := func(s PlannedChange) bool {
 		return s.Action != client.Forget && s.Action != client.RemoveOwner && s.Action != client.RemovePartition
 	}
 	if o.undo || !slices.ContainsFunc(f.Changes, reversible) {
@@ -157,7 +158,7 @@ func (o *planApplyOptions) apply(ctx context.Context, cl *client.Client, f *plan
 		default:
 			err = stoppedHalfway(made, o.undoHint(path, len(undo.Changes), final), err)
 			if ctx.Err() != nil { // the error of an interrupted command is not printed
-				o.out.toStderr(render.Clean(err.Error() + "; " + model.HintOf(err)))
+				o.Out.ToStderr(render.Clean(err.Error() + "; " + model.HintOf(err)))
 			}
 			return err
 		}
@@ -181,13 +182,13 @@ func (o *planApplyOptions) undoHint(path string, reversible int, final []string)
 	}
 	if reversible > 0 {
 		command := shell.Join("ringctl", "plan", "undo", path+".undo") + " --confirm=" + strconv.Itoa(reversible)
-		parts = append(parts, "to go back, run "+model.OnCluster(o.cluster.given, command))
+		parts = append(parts, "to go back, run "+model.OnCluster(o.Cluster.Given, command))
 	}
 	return strings.Join(parts, "; ")
 }
 
 // applyChange checks and applies one planned change. It returns the step if the change was sent, also with an error.
-func (o *planApplyOptions) applyChange(ctx context.Context, cl *client.Client, s *plannedChange) (*client.Step, error) {
+func (o *planApplyOptions) applyChange(ctx context.Context, cl *client.Client, s *PlannedChange) (*client.Step, error) {
 	p, err := s.plan(ctx, cl, nil)
 	if err != nil {
 		return nil, err
@@ -196,7 +197,7 @@ func (o *planApplyOptions) applyChange(ctx context.Context, cl *client.Client, s
 	if err := cmp.Or(s.checkEntry(p), p.Allowed(o.force)); err != nil || p.Pending() == 0 {
 		return nil, err
 	}
-	if err := o.checkWritable(p.Action); err != nil {
+	if err := o.CheckWritable(p.Action); err != nil {
 		return nil, err
 	}
 	res, err := o.applyConfirmed(ctx, cl, p)
@@ -207,12 +208,12 @@ func (o *planApplyOptions) applyChange(ctx context.Context, cl *client.Client, s
 }
 
 // inverse returns the changes that revert a step of this change; none if it cannot be reverted.
-func (s *plannedChange) inverse(step *client.Step) (out []plannedChange) {
+func (s *PlannedChange) inverse(step *client.Step) (out []PlannedChange) {
 	if step.Undo == "" {
 		return nil
 	}
 	if s.Lock {
-		out = append(out, plannedChange{Action: client.Unlock, Ring: s.Ring, ID: s.ID})
+		out = append(out, PlannedChange{Action: client.Unlock, Ring: s.Ring, ID: s.ID})
 	}
-	return append(out, plannedChange{Action: step.Undo, Ring: s.Ring, ID: s.ID})
+	return append(out, PlannedChange{Action: step.Undo, Ring: s.Ring, ID: s.ID})
 }

@@ -1,4 +1,4 @@
-package command
+package change
 
 import (
 	"cmp"
@@ -16,6 +16,8 @@ import (
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/check"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
 	"github.com/ringctl/ringctl/internal/ops/kube"
 	"github.com/ringctl/ringctl/internal/ops/rollout"
@@ -23,7 +25,7 @@ import (
 
 // rolloutOptions are the flags of ringctl rollout.
 type rolloutOptions struct {
-	*factory
+	*cli.Factory
 	by, command       string
 	stableFor, max    time.Duration
 	lease             client.LeaseRequest
@@ -31,8 +33,8 @@ type rolloutOptions struct {
 	accepted          []string
 }
 
-func newRolloutCommand(f *factory) *cobra.Command {
-	o := rolloutOptions{factory: f}
+func newRolloutCommand(f *cli.Factory) *cobra.Command {
+	o := rolloutOptions{Factory: f}
 	c := &cobra.Command{
 		Use:   "rollout [RING]",
 		Short: "Restart a ring zone by zone, each step only when it is safe",
@@ -56,38 +58,39 @@ The rollout stops at the first batch that does not become healthy within --max. 
 the batches and the progress of a running or paused rollout. The exit code is then 1 if the first batch cannot stop
 now.`,
 		Example:           "  ringctl rollout ingester\n  ringctl rollout ingester --run 'kubectl rollout restart sts/ingester-$RINGCTL_BATCH && kubectl rollout status sts/ingester-$RINGCTL_BATCH'",
-		ValidArgsFunction: f.completeRings,
-		RunE:              func(c *cobra.Command, args []string) error { return o.run(c.Context(), first(args)) },
+		ValidArgsFunction: f.CompleteRings,
+		RunE:              func(c *cobra.Command, args []string) error { return o.run(c.Context(), cli.First(args)) },
 	}
 	c.Args = func(c *cobra.Command, args []string) error {
-		meant := map[string]string{"restart": "rollout RING --run COMMAND", "status": "wait --for=healthy"}[first(args)]
+		meant := map[string]string{"restart": "rollout RING --run COMMAND", "status": "wait --for=healthy"}[cli.First(args)]
 		if meant != "" && len(args) > 1 { // the subcommands of kubectl rollout
 			return model.Fail(model.CodeUsage, "", "did you mean ringctl "+meant+"?", "unknown command %q", args[0])
 		}
-		return matchUsage(c, args)
+		return cli.MatchUsage(c, args)
 	}
 	flags := c.Flags()
 	flags.StringVar(&o.by, "by", "auto", "batch size: zone, member, or auto (a zone if the ring tolerates that)")
 	flags.StringVar(&o.command, "run", "", "the shell `command` that restarts a batch")
-	flags.Var(durationValue(&o.stableFor, 30*time.Second), "stable-for", "how long the ring must be stable before and after each step")
-	flags.Var(durationValue(&o.max, 15*time.Minute), "max", "how long a batch can take to become healthy")
+	flags.Var(cli.DurationValue(&o.stableFor, 30*time.Second), "stable-for",
+		"how long the ring must be stable before and after each step")
+	flags.Var(cli.DurationValue(&o.max, 15*time.Minute), "max", "how long a batch can take to become healthy")
 	flags.StringVar(&o.lease.Reason, "reason", "", "reason for the leases, which other callers see")
 	flags.BoolVar(&o.fromStart, "from-start", false, "also restart the batches that an interrupted run has finished")
 	flags.StringSliceVar(&o.accepted, "accept-unconfirmed", nil,
 		"continue after these `batches` although their upload is not confirmed; "+
 			"data can be lost if the next upload fails too")
-	addStrictFlag(c, &o.strict)
-	addHolderFlag(c, &o.lease.Holder)
-	return withRules(c, requires("from-start accept-unconfirmed", "run"),
-		requires("stable-for max reason holder", "run"), unused("kafka-config"))
+	cli.AddStrictFlag(c, &o.strict)
+	cli.AddHolderFlag(c, &o.lease.Holder)
+	return cli.WithRules(c, cli.Requires("from-start accept-unconfirmed", "run"),
+		cli.Requires("stable-for max reason holder", "run"), cli.Unused("kafka-config"))
 }
 
 func (o *rolloutOptions) run(ctx context.Context, name string) error {
-	s, err := o.cluster.snapshot(ctx)
+	s, err := o.Cluster.Snapshot(ctx)
 	if err != nil {
 		return err
 	}
-	ring, err := o.namesIn(s).optionalRing(onlyRing, name)
+	ring, err := o.NamesIn(s).OptionalRing(cli.OnlyRing, name)
 	if err != nil {
 		return err
 	}
@@ -103,47 +106,51 @@ func (o *rolloutOptions) run(ctx context.Context, name string) error {
 		return err
 	}
 	for _, limit := range ring.StopLimits() {
-		o.out.message("warning: %s", limit)
+		o.Out.Message("warning: %s", limit)
 	}
 	for _, h := range s.PlanHandovers(steps[0].Members[0], false) {
 		if h.Upload.Evidence == model.EvidenceNone {
-			o.out.message("warning: uploads cannot be confirmed (%s), so the rollout halts after each batch that "+
+			o.Out.Message("warning: uploads cannot be confirmed (%s), so the rollout halts after each batch that "+
 				"--accept-unconfirmed does not name", h.Upload.Reason)
 		}
 	}
 	if o.command == "" {
 		if state := rollout.Describe(o.stored(ctx, ring.Key), steps); state != "" {
-			o.out.message("%s", state)
+			o.Out.Message("%s", state)
 		}
-		return errors.Join(o.out.print(rolloutDocument(steps)), o.checkFirst(ctx, name, steps[0]))
+		return errors.Join(o.Out.Print(rolloutDocument(steps)), o.checkFirst(ctx, name, steps[0]))
 	}
 	if o.stableFor >= o.max {
-		return usageError("--stable-for %s must be shorter than --max %s", o.stableFor, o.max)
+		return cli.UsageError("--stable-for %s must be shorter than --max %s", o.stableFor, o.max)
 	}
-	if err := o.checkWritable("rollout"); err != nil {
+	if err := o.CheckWritable("rollout"); err != nil {
 		return err
 	}
-	cl, err := o.cluster.client(ctx)
+	cl, err := o.Cluster.Client(ctx)
 	if err != nil {
 		return err
 	}
 	o.lease.Reason = cmp.Or(o.lease.Reason, "rollout of "+name)
 	r := rollout.Rollout{Client: cl, Key: fmt.Sprintf("%x", sha256.Sum256([]byte(o.command))), FromStart: o.fromStart,
-		Lease: o.lease, Strict: o.strict, Max: o.max, Restart: o.restart, Say: o.out.message, Accepted: o.accepted,
-		Store:     o.store(ctx, cl.Config(), ring.Key),
-		Judged:    func(result *model.StopResult) { o.out.notes(document.FactLines(result.Facts)...) },
-		AwaitTurn: func(ctx context.Context, req model.StopRequest) error { return o.waitFor(ctx, converged, canStop(req)) },
+		Lease: o.lease, Strict: o.strict, Max: o.max, Restart: o.restart, Say: o.Out.Message, Accepted: o.accepted,
+		Store:  o.store(ctx, cl.Config(), ring.Key),
+		Judged: func(result *model.StopResult) { o.Out.Notes(document.FactLines(result.Facts)...) },
+		AwaitTurn: func(ctx context.Context, req model.StopRequest) error {
+			return o.waitFor(ctx, check.Converged, canStop(req))
+		},
 		AwaitHealthy: func(ctx context.Context, b rollout.Batch) error {
-			healthy := []condition{converged}
+			healthy := []check.Condition{check.Converged}
 			for _, id := range b.Members {
-				healthy = append(healthy, inEveryView(func(v *model.Snapshot) (bool, string) { return joined(v, name, id) }))
+				healthy = append(healthy, check.InEveryView(func(v *model.Snapshot) (bool, string) {
+					return check.Joined(v, name, id)
+				}))
 			}
 			return o.waitFor(ctx, healthy...)
 		}}
 	if err = r.Run(ctx, steps); errors.Is(ctx.Err(), context.Canceled) {
-		o.out.message("paused; to continue, repeat the command within an hour")
+		o.Out.Message("paused; to continue, repeat the command within an hour")
 	}
-	return errors.Join(err, o.out.print(rolloutDocument(steps)))
+	return errors.Join(err, o.Out.Print(rolloutDocument(steps)))
 }
 
 func checkBatchNames(steps []rollout.Batch, names []string) error {
@@ -167,16 +174,16 @@ func (o *rolloutOptions) store(ctx context.Context, cfg client.Config, key strin
 	if cluster != nil && cluster.UpdateRollout(ctx, key, rewrite) == nil {
 		return func(ctx context.Context, u update) error { return cluster.UpdateRollout(ctx, key, u) }
 	}
-	if err := o.dirs.UpdateMark(ctx, name, rewrite); err != nil {
-		o.out.message("warning: an interrupted rollout will start over: %v", err)
+	if err := o.Dirs.UpdateMark(ctx, name, rewrite); err != nil {
+		o.Out.Message("warning: an interrupted rollout will start over: %v", err)
 		return func(_ context.Context, u update) error { _, err := u(nil); return err }
 	}
-	return func(ctx context.Context, u update) error { return o.dirs.UpdateMark(ctx, name, u) }
+	return func(ctx context.Context, u update) error { return o.Dirs.UpdateMark(ctx, name, u) }
 }
 
 // stored reads the progress without writing anything; nil if there is none or it cannot be read.
 func (o *rolloutOptions) stored(ctx context.Context, key string) (value []byte) {
-	cl, err := o.cluster.client(ctx)
+	cl, err := o.Cluster.Client(ctx)
 	if err != nil {
 		return nil
 	}
@@ -185,7 +192,7 @@ func (o *rolloutOptions) stored(ctx context.Context, key string) (value []byte) 
 	if cluster != nil && cluster.UpdateRollout(ctx, key, read) == nil && len(value) > 0 {
 		return value
 	}
-	return o.dirs.MarkValue(name)
+	return o.Dirs.MarkValue(name)
 }
 
 // progressPlaces returns the namespace, if there is one, and the name of the mark on this machine.
@@ -201,7 +208,7 @@ func progressPlaces(cfg client.Config, key string) (*kube.Cluster, string) {
 // rolloutBatches divides a ring into batches that restart together.
 func rolloutBatches(s *model.Snapshot, r *model.Ring, by string) ([]rollout.Batch, error) {
 	if by != "zone" && by != "member" && by != "auto" {
-		return nil, usageError("invalid --by %q: use zone, member or auto", by)
+		return nil, cli.UsageError("invalid --by %q: use zone, member or auto", by)
 	}
 	var out []rollout.Batch
 	if by == "member" || by == "auto" && !s.RestartsByZone(r) {
@@ -212,7 +219,7 @@ func rolloutBatches(s *model.Snapshot, r *model.Ring, by string) ([]rollout.Batc
 	}
 	for _, z := range r.Zones {
 		if z.Name == "" {
-			return nil, usageError("some instances have no zone; use --by member")
+			return nil, cli.UsageError("some instances have no zone; use --by member")
 		}
 		step := rollout.Batch{Name: z.Name}
 		for _, i := range r.Instances {
@@ -226,7 +233,7 @@ func rolloutBatches(s *model.Snapshot, r *model.Ring, by string) ([]rollout.Batc
 }
 
 func (o *rolloutOptions) checkFirst(ctx context.Context, ring string, first rollout.Batch) error {
-	views, _, err := o.cluster.views(ctx)
+	views, _, err := o.Cluster.Views(ctx)
 	if err != nil {
 		return err
 	}
@@ -239,24 +246,24 @@ func (o *rolloutOptions) checkFirst(ctx context.Context, ring string, first roll
 
 // restart runs the command for one batch.
 func (o *rolloutOptions) restart(ctx context.Context, s rollout.Batch) error {
-	o.out.message("%s: restarting %s", s.Name, strings.Join(s.Members, " "))
+	o.Out.Message("%s: restarting %s", s.Name, strings.Join(s.Members, " "))
 	cmd := exec.CommandContext(ctx, "sh", "-c", o.command)
 	cmd.Env = append(cmd.Environ(), "RINGCTL_BATCH="+s.Name, "RINGCTL_MEMBERS="+strings.Join(s.Members, " "))
-	cmd.Stdout, cmd.Stderr = direct(o.env.Stderr), direct(o.env.Stderr)
+	cmd.Stdout, cmd.Stderr = cli.Direct(o.Env.Stderr), cli.Direct(o.Env.Stderr)
 	if err := cmd.Run(); err != nil {
 		return &model.Error{Code: model.CodeNo, Op: "rollout " + s.Name, Err: fmt.Errorf("the command failed: %w", err)}
 	}
 	return nil
 }
 
-func (o *rolloutOptions) waitFor(ctx context.Context, conditions ...condition) error {
-	w := waiter{out: o.out, conditions: conditions, stableFor: o.stableFor, max: o.max, interval: 5 * time.Second}
-	_, _, err := w.wait(ctx, o.cluster)
+func (o *rolloutOptions) waitFor(ctx context.Context, conditions ...check.Condition) error {
+	w := check.Waiter{Out: o.Out, Conditions: conditions, StableFor: o.stableFor, Max: o.max, Interval: 5 * time.Second}
+	_, _, err := w.Wait(ctx, o.Cluster)
 	return err
 }
 
 // canStop returns the condition that instances can stop together now. A restart takes them out of all their rings.
-func canStop(req model.StopRequest) condition {
+func canStop(req model.StopRequest) check.Condition {
 	return func(views []*model.Snapshot) (bool, string) {
 		result, err := model.CanStop(views, req)
 		switch {

@@ -1,4 +1,4 @@
-package command
+package check
 
 import (
 	"cmp"
@@ -11,12 +11,13 @@ import (
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/internal/ops/resolve"
 )
 
 // canStopOptions are the flags of ringctl can-stop.
 type canStopOptions struct {
-	*factory
+	*cli.Factory
 	model.StopRequest
 	lease         client.LeaseRequest
 	hold, release bool
@@ -24,8 +25,8 @@ type canStopOptions struct {
 	view          *model.Snapshot // in which the names were found
 }
 
-func newCanStopCommand(f *factory) *cobra.Command {
-	o := canStopOptions{factory: f}
+func newCanStopCommand(f *cli.Factory) *cobra.Command {
+	o := canStopOptions{Factory: f}
 	c := &cobra.Command{
 		Use:   "can-stop [RING] [MEMBER...]",
 		Short: "Check whether instances can stop together now",
@@ -50,7 +51,7 @@ lease then gets the new duration, and remains even if the stop is refused.`,
 			"  ringctl can-stop --ring ingester --zone zone-a --max 5 -o json\n" +
 			"  ringctl can-stop ingester-0 --hold 10m --reason upgrade\n" +
 			"  ringctl can-stop ingester-0 --hold 10m --renew --holder job-17\n  ringctl can-stop ingester-0 --release",
-		ValidArgsFunction: f.completeMembers,
+		ValidArgsFunction: f.CompleteMembers,
 		RunE: func(c *cobra.Command, args []string) error {
 			o.hold = c.Flags().Changed("hold")
 			return o.run(c.Context(), args)
@@ -59,29 +60,29 @@ lease then gets the new duration, and remains even if the stop is refused.`,
 	c.Flags().StringVar(&o.Ring, "ring", "", "check only this `ring` (default: every ring with one of the instances)")
 	c.Flags().StringSliceVar(&o.Zones, "zone", nil, "all instances in these `zones`, of every ring unless one is named")
 	c.Flags().IntVar(&o.Max, "max", 0, "stop at most this many instances together")
-	addStrictFlag(c, &o.Strict)
-	c.Flags().Var(durationValue(&o.lease.Duration, 0), "hold", "if the stop is allowed, hold a lease for this long")
+	cli.AddStrictFlag(c, &o.Strict)
+	c.Flags().Var(cli.DurationValue(&o.lease.Duration, 0), "hold", "if the stop is allowed, hold a lease for this long")
 	c.Flags().StringVar(&o.lease.Reason, "reason", "", "reason for the lease, which other callers see")
 	c.Flags().BoolVar(&o.release, "release", false,
 		"release the holder's leases on the instances, instead of checking a stop")
 	c.Flags().BoolVar(&o.renew, "renew", false, "with --hold, renew the holder's lease on the instances if it has one")
-	addHolderFlag(c, &o.lease.Holder)
-	_ = c.RegisterFlagCompletionFunc("ring", f.completeAnyRing)
-	return withRules(c,
-		unused("from"),
-		requires("reason renew", "hold"),
-		requires("holder", "hold release"),
-		unusedWith("hold max", "release"),
-		unusedWith("strict", "release"),
-		unused("kafka-config"))
+	cli.AddHolderFlag(c, &o.lease.Holder)
+	_ = c.RegisterFlagCompletionFunc("ring", f.CompleteAnyRing)
+	return cli.WithRules(c,
+		cli.Unused("from"),
+		cli.Requires("reason renew", "hold"),
+		cli.Requires("holder", "hold release"),
+		cli.UnusedWith("hold max", "release"),
+		cli.UnusedWith("strict", "release"),
+		cli.Unused("kafka-config"))
 }
 
 func (o *canStopOptions) run(ctx context.Context, args []string) error {
 	switch {
 	case len(args) == 0 && len(o.Zones) == 0:
-		return usageError("missing instances: name them, or use --zone")
+		return cli.UsageError("missing instances: name them, or use --zone")
 	case o.Max < 0:
-		return usageError("invalid --max %d: use a number of instances", o.Max)
+		return cli.UsageError("invalid --max %d: use a number of instances", o.Max)
 	}
 	if err := o.resolveNames(ctx, args); err != nil {
 		return err
@@ -94,17 +95,17 @@ func (o *canStopOptions) run(ctx context.Context, args []string) error {
 		return err
 	}
 	o.warnOfLimits(ctx, o.view, result)
-	o.out.notes(document.FactLines(result.Facts)...)
+	o.Out.Notes(document.FactLines(result.Facts)...)
 	for _, l := range model.MergeEvictions(result.Leases) {
-		o.out.notes(document.LeaseLine(l))
+		o.Out.Notes(document.LeaseLine(l))
 	}
 	for _, limit := range result.Limits {
-		o.out.message("warning: %s", limit)
+		o.Out.Message("warning: %s", limit)
 	}
 	if result.Held != nil {
-		o.out.notes("took a " + document.LeaseLine(*result.Held))
+		o.Out.Notes("took a " + document.LeaseLine(*result.Held))
 	}
-	if err := o.out.print(document.StopAnswer(result)); err != nil {
+	if err := o.Out.Print(document.StopAnswer(result)); err != nil {
 		return err
 	}
 	if !result.OK {
@@ -136,50 +137,50 @@ func uploadHint(result *model.StopResult) string {
 // resolveNames fills the request with exact names. A ring before the instances only limits the search, so that
 // their other rings are still checked.
 func (o *canStopOptions) resolveNames(ctx context.Context, args []string) error {
-	_, names, err := o.clientAndNames(ctx)
+	_, names, err := o.ClientAndNames(ctx)
 	if err != nil {
 		return err
 	}
-	o.view = names.view
-	named, words := names.cutRing(args)
-	o.Ring = names.ring(o.Ring)
+	o.view = names.View
+	named, words := names.CutRing(args)
+	o.Ring = names.Ring(o.Ring)
 	ring := cmp.Or(o.Ring, named)
 	switch {
 	case named != "" && named != ring:
-		return usageError("two rings are named: %s and %s", named, ring)
+		return cli.UsageError("two rings are named: %s and %s", named, ring)
 	case len(words) == 0 && len(o.Zones) == 0:
-		return usageError("%s is a ring; name instances after it, or use --zone", ring)
-	case len(o.Zones) > 0 && ring == "" && len(names.view.Rings) != 1:
+		return cli.UsageError("%s is a ring; name instances after it, or use --zone", ring)
+	case len(o.Zones) > 0 && ring == "" && len(names.View.Rings) != 1:
 		if words, err = o.withZones(names, words); err != nil {
 			return err
 		}
 	case len(o.Zones) > 0:
 		o.Ring = ring
 	}
-	if ring != "" && len(resolve.Rings(names.view, ring)) == 0 {
-		names.warnUnknown("instance ring", ring, ringNames(names.view))
+	if ring != "" && len(resolve.Rings(names.View, ring)) == 0 {
+		names.WarnUnknown("instance ring", ring, cli.RingNames(names.View))
 	}
-	o.Zones = names.zones(ring, o.Zones)
-	o.IDs, err = names.instances(ring, words...)
+	o.Zones = names.Zones(ring, o.Zones)
+	o.IDs, err = names.Instances(ring, words...)
 	if err != nil {
 		return err
 	}
 	for _, id := range o.IDs {
-		if o.release && len(resolve.Find(names.view, "", id)) == 0 { // it may have left since it was leased
-			names.warnUnknown("instance", id, resolve.IDs(names.view, ring))
+		if o.release && len(resolve.Find(names.View, "", id)) == 0 { // it may have left since it was leased
+			names.WarnUnknown("instance", id, resolve.IDs(names.View, ring))
 		}
 	}
 	return nil
 }
 
 // withZones replaces the zones of the request by their instances in all rings, as when a whole zone is stopped.
-func (o *canStopOptions) withZones(names namer, words []string) ([]string, error) {
+func (o *canStopOptions) withZones(names cli.Namer, words []string) ([]string, error) {
 	for _, name := range o.Zones {
-		zone, known := resolve.Zone(names.view, "", name)
+		zone, known := resolve.Zone(names.View, "", name)
 		if !known {
-			return nil, names.view.NotFound("zone", name, resolve.ZoneNames(names.view, ""))
+			return nil, names.View.NotFound("zone", name, resolve.ZoneNames(names.View, ""))
 		}
-		for _, r := range names.view.Rings {
+		for _, r := range names.View.Rings {
 			for _, i := range r.Instances {
 				if i.Zone == zone {
 					words = append(words, i.ID)
@@ -194,13 +195,13 @@ func (o *canStopOptions) withZones(names namer, words []string) ([]string, error
 // decide checks the request, and takes a lease with --hold.
 func (o *canStopOptions) decide(ctx context.Context) (*model.StopResult, error) {
 	if !o.hold {
-		cl, err := o.cluster.client(ctx)
+		cl, err := o.Cluster.Client(ctx)
 		if err != nil {
 			return nil, err
 		}
 		result, unreachable, err := cl.CanStop(ctx, o.StopRequest)
 		if unreachable != nil {
-			o.cluster.reportUnreachable(unreachable)
+			o.Cluster.ReportUnreachable(unreachable)
 		}
 		return result, err
 	}
@@ -224,13 +225,13 @@ func (o *canStopOptions) releaseLeases(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	o.out.notes("released " + model.Plural(len(released), "lease"))
-	return o.out.print(document.Leases(released))
+	o.Out.Notes("released " + model.Plural(len(released), "lease"))
+	return o.Out.Print(document.Leases(released))
 }
 
 func (o *canStopOptions) leaseClient(ctx context.Context) (*client.Client, error) {
-	if err := o.checkWritable("lease"); err != nil {
+	if err := o.CheckWritable("lease"); err != nil {
 		return nil, err
 	}
-	return o.cluster.client(ctx)
+	return o.Cluster.Client(ctx)
 }

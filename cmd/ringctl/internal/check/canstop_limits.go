@@ -1,4 +1,4 @@
-package command
+package check
 
 import (
 	"context"
@@ -21,13 +21,13 @@ func (o *canStopOptions) warnOfLimits(ctx context.Context, s *model.Snapshot, re
 	}
 	ctx, cancel := context.WithTimeout(ctx, stopLoadTimeout)
 	defer cancel()
-	cl, err := o.cluster.client(ctx)
+	cl, err := o.Cluster.Client(ctx)
 	if err != nil {
 		return // the decision has used the same settings
 	}
 	r, err := cl.LoadMeter().Read(ctx, s)
 	if err != nil {
-		o.out.notes("the limits of the remaining instances are unknown, because their metrics cannot be read")
+		o.Out.Notes("the limits of the remaining instances are unknown, because their metrics cannot be read")
 		return
 	}
 	stopped := slices.Clone(result.Asked)

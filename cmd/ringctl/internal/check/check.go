@@ -1,9 +1,15 @@
-package command
+// Package check has the commands that judge a cluster without changing its rings: doctor, explain, simulate, can-stop
+// and wait.
+package check
 
-import "github.com/spf13/cobra"
+import (
+	"github.com/spf13/cobra"
 
-// checkCommands returns the commands of this group. unknownCommand rejects a word that names no subcommand.
-func checkCommands(f *factory, unknownCommand cobra.PositionalArgs) []*cobra.Command {
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
+)
+
+// Commands returns the commands of this group. unknownCommand rejects a word that names no subcommand.
+func Commands(f *cli.Factory, unknownCommand cobra.PositionalArgs) []*cobra.Command {
 	return []*cobra.Command{
 		newDoctorCommand(f),
 		newExplainCommand(f, unknownCommand),

@@ -1,4 +1,4 @@
-package command
+package check
 
 import (
 	"fmt"
@@ -8,53 +8,55 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/internal/ops/resolve"
 )
 
-// condition reports whether views meet a condition, and otherwise what is missing.
-type condition func(views []*model.Snapshot) (ok bool, missing string)
+// Condition reports whether views meet a condition, and otherwise what is missing.
+type Condition func(views []*model.Snapshot) (ok bool, missing string)
 
-func (o *waitOptions) parseCondition(s string) (condition, error) {
+func (o *waitOptions) parseCondition(s string) (Condition, error) {
 	ring, allow := o.ring, o.allow
 	name, arg, _ := strings.Cut(s, "=")
 	switch {
 	case name == "healthy" && arg == "":
 		limit, ok := map[string]model.Verdict{"ok": model.OK, "warning": model.Warning}[strings.ToLower(allow)]
 		if !ok {
-			return nil, usageError("invalid --allow %q: use ok or warning", allow)
+			return nil, cli.UsageError("invalid --allow %q: use ok or warning", allow)
 		}
 		return o.inRing(func(s *model.Snapshot, ring string) (bool, string) { return healthy(s, limit, ring) }), nil
 	case name == "converged" && arg == "":
-		return converged, nil
+		return Converged, nil
 	case name == "joined" && arg != "":
-		return o.forInstances(arg, joined, false), nil
+		return o.forInstances(arg, Joined, false), nil
 	case name == "gone" && arg != "":
 		return o.forInstances(arg, gone, true), nil
 	case name == "members":
 		n, err := strconv.Atoi(arg)
 		if err != nil || n < 0 || ring == "" {
-			return nil, usageError("members=N requires a number and --ring")
+			return nil, cli.UsageError("members=N requires a number and --ring")
 		}
 		return o.inRing(func(s *model.Snapshot, ring string) (bool, string) { return hasMembers(s, ring, n) }), nil
 	case strings.HasPrefix(name, "partition/") && arg != "":
-		id, err := parsePartition(strings.TrimPrefix(name, "partition/"))
+		id, err := cli.ParsePartition(strings.TrimPrefix(name, "partition/"))
 		if err != nil {
 			return nil, err
 		}
 		if states := []string{"PENDING", "ACTIVE", "INACTIVE", "GONE"}; !slices.Contains(states, strings.ToUpper(arg)) {
-			return nil, usageError("unknown partition state %q: use %s", arg, strings.Join(states, ", "))
+			return nil, cli.UsageError("unknown partition state %q: use %s", arg, strings.Join(states, ", "))
 		}
 		return o.forPartition(id, arg), nil
 	}
-	return nil, usageError("unknown condition %q: use healthy, converged, joined=MEMBER, gone=MEMBER, members=N or partition/ID=STATE", s)
+	return nil, cli.UsageError("unknown condition %q: "+
+		"use healthy, converged, joined=MEMBER, gone=MEMBER, members=N or partition/ID=STATE", s)
 }
 
-// inRing is inEveryView with the exact name of --ring. A ring that does not exist may still appear.
-func (o *waitOptions) inRing(holds func(s *model.Snapshot, ring string) (bool, string)) condition {
-	return inEveryView(func(s *model.Snapshot) (bool, string) {
+// inRing is InEveryView with the exact name of --ring. A ring that does not exist may still appear.
+func (o *waitOptions) inRing(holds func(s *model.Snapshot, ring string) (bool, string)) Condition {
+	return InEveryView(func(s *model.Snapshot) (bool, string) {
 		ring, known := resolve.Ring(s, o.ring)
 		if ring != "" && !known {
-			o.namesIn(s).warnUnknown("ring", ring, resolve.RingNames(s))
+			o.NamesIn(s).WarnUnknown("ring", ring, resolve.RingNames(s))
 		}
 		return holds(s, ring)
 	})
@@ -64,12 +66,12 @@ func (o *waitOptions) inRing(holds func(s *model.Snapshot, ring string) (bool, s
 // it has stood for first, because the address of one that has left may pass to another. mustExist warns about a name
 // that stands for nothing, for a condition that a typo would meet.
 func (o *waitOptions) forInstances(list string, holds func(s *model.Snapshot, ring, id string) (bool, string),
-	mustExist bool) condition {
+	mustExist bool) Condition {
 	meant := map[string][]string{}
 	return func(views []*model.Snapshot) (bool, string) {
 		var ids []string
-		names := o.namesIn(views[0])
-		ring := names.ring(o.ring)
+		names := o.NamesIn(views[0])
+		ring := names.Ring(o.ring)
 		for _, name := range resolve.Split(views[0], list) {
 			for i := 0; i < len(views) && len(meant[name]) == 0; i++ {
 				meant[name] = slices.DeleteFunc(resolve.Find(views[i], ring, name), func(id string) bool {
@@ -81,7 +83,7 @@ func (o *waitOptions) forInstances(list string, holds func(s *model.Snapshot, ri
 				continue
 			}
 			if ids = append(ids, name); mustExist {
-				names.warnUnknown("instance", name, resolve.IDs(views[0], ring))
+				names.WarnUnknown("instance", name, resolve.IDs(views[0], ring))
 			}
 		}
 		return o.inRing(func(s *model.Snapshot, ring string) (bool, string) {
@@ -96,20 +98,20 @@ func (o *waitOptions) forInstances(list string, holds func(s *model.Snapshot, ri
 }
 
 // forPartition returns the condition that a partition has a state. It warns if one that was never seen is gone.
-func (o *waitOptions) forPartition(id int32, state string) condition {
+func (o *waitOptions) forPartition(id int32, state string) Condition {
 	seen := false
 	holds := o.inRing(func(s *model.Snapshot, ring string) (bool, string) { return partitionIs(s, ring, id, state) })
 	return func(views []*model.Snapshot) (bool, string) {
 		ok, missing := holds(views)
 		if seen = seen || !ok; !seen && strings.EqualFold(state, "gone") {
-			o.out.once("warning: no such partition: %d; it was gone before the wait began, or never existed", id)
+			o.Out.Once("warning: no such partition: %d; it was gone before the wait began, or never existed", id)
 		}
 		return ok, missing
 	}
 }
 
-// inEveryView returns a condition that each view must meet.
-func inEveryView(f func(*model.Snapshot) (bool, string)) condition {
+// InEveryView returns a condition that each view must meet.
+func InEveryView(f func(*model.Snapshot) (bool, string)) Condition {
 	return func(views []*model.Snapshot) (bool, string) {
 		for _, v := range views {
 			if missing := v.MissingRings(); missing != "" {
@@ -123,7 +125,8 @@ func inEveryView(f func(*model.Snapshot) (bool, string)) condition {
 	}
 }
 
-func converged(views []*model.Snapshot) (bool, string) {
+// Converged is the condition that all views have the same rings.
+func Converged(views []*model.Snapshot) (bool, string) {
 	if missing := views[0].MissingRings(); missing != "" {
 		return false, missing
 	}
@@ -160,7 +163,8 @@ func unknownReadiness(ids ...string) string {
 	return fmt.Sprintf("the readiness of %s is unknown: %s", model.JoinSome(ids), model.ReadinessHint)
 }
 
-func joined(s *model.Snapshot, ring, id string) (bool, string) {
+// Joined reports whether an instance is ACTIVE, healthy and ready in a view, and otherwise what is missing.
+func Joined(s *model.Snapshot, ring, id string) (bool, string) {
 	missing := id + " is in no ring"
 	for _, r := range resolve.Rings(s, ring) {
 		if i, ok := r.Instance(id); ok {

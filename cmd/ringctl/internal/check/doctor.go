@@ -1,4 +1,4 @@
-package command
+package check
 
 import (
 	"context"
@@ -11,6 +11,7 @@ import (
 	"github.com/ringctl/ringctl/client/doctor"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 	"github.com/ringctl/ringctl/internal/judge/load"
@@ -19,16 +20,16 @@ import (
 
 // doctorOptions are the flags of ringctl doctor.
 type doctorOptions struct {
-	*factory
-	loadOptions
+	*cli.Factory
+	cli.LoadOptions
 	failOn string
 	rules  []string
 	list   bool
 	repair bool
 }
 
-func newDoctorCommand(f *factory) *cobra.Command {
-	o := doctorOptions{factory: f}
+func newDoctorCommand(f *cli.Factory) *cobra.Command {
+	o := doctorOptions{Factory: f}
 	c := &cobra.Command{
 		Use:   "doctor",
 		Short: "Find problems and the commands that fix them",
@@ -52,17 +53,17 @@ without owners) and what each repair costs. It changes nothing.`,
 	c.Flags().StringSliceVar(&o.rules, "rule", nil, "apply only these `rules`")
 	c.Flags().BoolVar(&o.list, "list", false, "list the rules")
 	c.Flags().BoolVar(&o.repair, "repair", false, "list repairs of damaged entries and their cost")
-	o.addWindowFlag(c, true)
+	o.AddWindowFlag(c, true)
 	c.MarkFlagsMutuallyExclusive("list", "repair")
-	_ = c.RegisterFlagCompletionFunc("rule", completeList(fixed(ruleIDs()...)))
-	return withRules(c,
-		unused("from"),
-		unusedWith(clusterFlags+" rule", "list"),
-		unusedWith("fail-on window", "list repair"))
+	_ = c.RegisterFlagCompletionFunc("rule", cli.CompleteList(cli.Fixed(ruleIDs()...)))
+	return cli.WithRules(c,
+		cli.Unused("from"),
+		cli.UnusedWith(cli.ClusterFlags+" rule", "list"),
+		cli.UnusedWith("fail-on window", "list repair"))
 }
 
 func (o *doctorOptions) run(ctx context.Context, windowGiven bool) error {
-	limit, err := parseFailOn(o.failOn)
+	limit, err := cli.ParseFailOn(o.failOn)
 	if err != nil {
 		return err
 	}
@@ -74,26 +75,26 @@ func (o *doctorOptions) run(ctx context.Context, windowGiven bool) error {
 		o.rules[i] = rule.ID
 	}
 	if o.list {
-		return o.out.print(rulesDocument())
+		return o.Out.Print(rulesDocument())
 	}
 	if o.repair || (len(o.rules) > 0 && !slices.ContainsFunc(o.rules, doctor.NeedsLoad)) {
-		if windowGiven && o.window > 0 {
-			return usageError("--window has no effect, because none of these rules measures the load")
+		if windowGiven && o.Window > 0 {
+			return cli.UsageError("--window has no effect, because none of these rules measures the load")
 		}
-		o.window = 0
+		o.Window = 0
 	}
-	o.cluster.showsHeadline = true
-	views, failed, err := o.cluster.views(ctx)
+	o.Cluster.ShowsHeadline = true
+	views, failed, err := o.Cluster.Views(ctx)
 	if err != nil {
 		return err
 	}
-	h, summarizes := model.HeadlineOf(views...), len(o.rules) == 0 && !o.repair && o.out.format.ForPeople()
+	h, summarizes := model.HeadlineOf(views...), len(o.rules) == 0 && !o.repair && o.Out.Format.ForPeople()
 	if summarizes { // before the wait for the load
-		if err := o.out.headline(&h); err != nil {
+		if err := o.Out.Headline(&h); err != nil {
 			return err
 		}
 	}
-	measured, err := o.measureIfPossible(ctx, o.factory, model.Representative(views), (*load.Meter).Diagnose)
+	measured, err := o.MeasureIfPossible(ctx, o.Factory, model.Representative(views), (*load.Meter).Diagnose)
 	if err != nil {
 		return err
 	}
@@ -103,9 +104,9 @@ func (o *doctorOptions) run(ctx context.Context, windowGiven bool) error {
 		found = slices.DeleteFunc(found, func(f doctor.Finding) bool { return !slices.Contains(o.rules, f.Rule) })
 	}
 	for i := range found {
-		found[i].Fix = model.OnCluster(o.cluster.given, found[i].Fix)
+		found[i].Fix = model.OnCluster(o.Cluster.Given, found[i].Fix)
 		if args, ok := strings.CutPrefix(found[i].Fix, "ringctl "); ok {
-			found[i].Fix = o.out.asTyped("ringctl ") + args
+			found[i].Fix = o.Out.AsTyped("ringctl ") + args
 		}
 	}
 	if o.repair {
@@ -116,14 +117,14 @@ func (o *doctorOptions) run(ctx context.Context, windowGiven bool) error {
 	}
 	d := o.findingsDocument(found)
 	d.Headline = &h
-	if err := o.out.print(d); err != nil {
+	if err := o.Out.Print(d); err != nil {
 		return err
 	}
 	if missing := views[0].MissingRings(); missing != "" && limit <= model.Critical.Rank() {
 		return &model.Error{Code: model.CodeNo, Err: fmt.Errorf("%s: %s", model.Unknown, missing)}
 	}
 	if len(found) == 0 {
-		o.out.message("no findings in %s with %d rules", model.Plural(len(views), "view"), len(doctor.Rules()))
+		o.Out.Message("no findings in %s with %d rules", model.Plural(len(views), "view"), len(doctor.Rules()))
 		return nil
 	}
 	if found[0].Severity.Rank() >= limit {
@@ -134,13 +135,13 @@ func (o *doctorOptions) run(ctx context.Context, windowGiven bool) error {
 
 // readSpanLog returns the state of the Kafka topic, nil without the Kafka write path or if it cannot be read.
 func (o *doctorOptions) readSpanLog(ctx context.Context, s *model.Snapshot) *ringapi.SpanLog {
-	cl, err := o.cluster.client(ctx)
+	cl, err := o.Cluster.Client(ctx)
 	if err != nil {
 		return nil // views has reported it
 	}
 	l, err := cl.SpanLog(ctx, s)
 	if err != nil {
-		o.out.message("the Kafka consumers were not checked: %v", err)
+		o.Out.Message("the Kafka consumers were not checked: %v", err)
 	}
 	return l
 }
@@ -178,7 +179,8 @@ func (o *doctorOptions) findingsDocument(found []doctor.Finding) *render.Documen
 		if where != "" {
 			where += ": "
 		}
-		fmt.Fprintf(&text, "%s %s\n  %s%s\n", render.Paint(o.out.colorStdout(), document.VerdictTone(f.Severity), string(f.Severity)), f.Rule, where, f.Cause)
+		fmt.Fprintf(&text, "%s %s\n  %s%s\n",
+			render.Paint(o.Out.ColorStdout(), document.VerdictTone(f.Severity), string(f.Severity)), f.Rule, where, f.Cause)
 		for _, e := range f.Evidence {
 			fmt.Fprintf(&text, "  - %s\n", e)
 		}
@@ -188,7 +190,7 @@ func (o *doctorOptions) findingsDocument(found []doctor.Finding) *render.Documen
 		}
 		fmt.Fprintf(&text, "  see: ringctl explain %s\n", f.Rule)
 	}
-	if o.out.format.ForPeople() && !o.out.format.Wide() {
+	if o.Out.Format.ForPeople() && !o.Out.Format.Wide() {
 		d.Text = text.String()
 		return d
 	}
@@ -203,8 +205,8 @@ type repair struct {
 	Cost    string `json:"cost"`
 }
 
-// repairItem is a damaged entry and its repairs: a document of kind RepairList.
-type repairItem struct {
+// RepairItem is a damaged entry and its repairs: a document of kind RepairList.
+type RepairItem struct {
 	Rule    string   `json:"rule"`
 	Ring    string   `json:"ring,omitempty"`
 	Subject string   `json:"subject,omitempty"`
@@ -212,8 +214,8 @@ type repairItem struct {
 	Cures   []repair `json:"cures"`
 }
 
-// repairs returns the known repairs by the rule that finds the damage. RING and ID are placeholders.
-func repairs() map[string][]repair {
+// Repairs returns the known repairs by the rule that finds the damage. RING and ID are placeholders.
+func Repairs() map[string][]repair {
 	return map[string][]repair{
 		"future-heartbeat": {
 			{"Give the instance a new id (rename it, or move its StatefulSet ordinal), then remove the old entry.", "ringctl forget RING ID --force --confirm=ID", "The old id cannot register again before the date in its heartbeat; the new one joins at once."},
@@ -244,12 +246,12 @@ func repairs() map[string][]repair {
 }
 
 func (o *doctorOptions) printRepairs(found []doctor.Finding) error {
-	items := []repairItem{}
+	items := []RepairItem{}
 	d := &render.Document{Kind: "RepairList"}
 	t := &render.Table{Columns: []render.Column{{Title: "RULE"}, {Title: "RING"}, {Title: "SUBJECT"}, {Title: "REPAIR"}, {Title: "COMMAND"}, {Title: "COST"}}}
 	var text strings.Builder
 	for _, f := range found {
-		known := slices.Clone(repairs()[f.Rule])
+		known := slices.Clone(Repairs()[f.Rule])
 		if len(known) == 0 {
 			continue
 		}
@@ -257,7 +259,8 @@ func (o *doctorOptions) printRepairs(found []doctor.Finding) error {
 		fmt.Fprintf(&text, "%s %s: %s\n", strings.TrimSpace(f.Ring+" "+f.Subject), f.Rule, f.Cause)
 		for i := range known {
 			r := &known[i]
-			r.Command = model.OnCluster(o.cluster.given, strings.NewReplacer("RING", shell.Quote(f.Ring), "ID", shell.Quote(f.Subject)).Replace(r.Command))
+			placeholders := strings.NewReplacer("RING", shell.Quote(f.Ring), "ID", shell.Quote(f.Subject))
+			r.Command = model.OnCluster(o.Cluster.Given, placeholders.Replace(r.Command))
 			t.Add(f.Rule, f.Ring, f.Subject, r.What, r.Command, r.Cost)
 			fmt.Fprintf(&text, "  %d. %s\n", i+1, r.What)
 			if r.Command != "" {
@@ -265,15 +268,16 @@ func (o *doctorOptions) printRepairs(found []doctor.Finding) error {
 			}
 			fmt.Fprintf(&text, "     cost: %s\n", r.Cost)
 		}
-		items = append(items, repairItem{Rule: f.Rule, Ring: f.Ring, Subject: f.Subject, Cause: f.Cause, Cures: known})
+		items = append(items, RepairItem{Rule: f.Rule, Ring: f.Ring, Subject: f.Subject, Cause: f.Cause, Cures: known})
 	}
 	if len(items) == 0 {
-		o.out.message("no damaged entries")
+		o.Out.Message("no damaged entries")
 	}
-	if d.Data = items; o.out.format.ForPeople() && !o.out.format.Wide() {
+	d.Data = items
+	if o.Out.Format.ForPeople() && !o.Out.Format.Wide() {
 		d.Text = text.String()
 	} else {
 		d.Table = t
 	}
-	return o.out.print(d)
+	return o.Out.Print(d)
 }

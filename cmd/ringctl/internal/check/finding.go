@@ -1,4 +1,4 @@
-package command
+package check
 
 import (
 	"fmt"
@@ -11,18 +11,19 @@ import (
 	"github.com/ringctl/ringctl/client/doctor"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
 )
 
-func newExplainFindingCommand(f *factory) *cobra.Command {
-	return withRules(&cobra.Command{
+func newExplainFindingCommand(f *cli.Factory) *cobra.Command {
+	return cli.WithRules(&cobra.Command{
 		Use: "finding RULE", Short: "Explain a doctor finding and what to do about it",
 		Long: `Print what a finding of ringctl doctor means and what to do about it. The subcommand name 'finding' may be
 left out. The text is part of ringctl, so no cluster is read.`,
 		Example:           "  ringctl explain finding zone-restart\n  ringctl explain zone-restart",
-		ValidArgsFunction: fixed(ruleIDs()...),
+		ValidArgsFunction: cli.Fixed(ruleIDs()...),
 		RunE:              func(_ *cobra.Command, args []string) error { return explainFinding(f, args[0]) },
-	}, unused(clusterFlags))
+	}, cli.Unused(cli.ClusterFlags))
 }
 
 // ruleOr accepts the ID of a rule in the place of a subcommand. A word with a dash can only mean a rule.
@@ -36,13 +37,13 @@ func ruleOr(otherwise cobra.PositionalArgs) cobra.PositionalArgs {
 }
 
 // explainFinding prints the page about a rule.
-func explainFinding(f *factory, id string) error {
+func explainFinding(f *cli.Factory, id string) error {
 	rule, err := findRule(id)
 	if err != nil {
 		return err
 	}
 	e := &document.Explanation{Subject: rule.ID, Lines: []string{rule.Title, rule.Why, rule.Cure}}
-	return f.out.print(&render.Document{Kind: "Explanation", Data: e, Text: rule.Text(), Names: []string{rule.ID}})
+	return f.Out.Print(&render.Document{Kind: "Explanation", Data: e, Text: rule.Text(), Names: []string{rule.ID}})
 }
 
 // findRule returns the rule with an ID, or with the page that JSON names.
@@ -54,5 +55,5 @@ func findRule(id string) (doctor.Rule, error) {
 	}
 	unknown := &model.Error{Code: model.CodeUsage, Err: fmt.Errorf("unknown rule %q", id),
 		Hint: "ringctl doctor --list lists the rules; for an instance, use ringctl explain member"}
-	return doctor.Rule{}, suggest(unknown, id, ruleIDs())
+	return doctor.Rule{}, cli.Suggest(unknown, id, ruleIDs())
 }

@@ -1,4 +1,4 @@
-package command
+package check
 
 import (
 	"context"
@@ -9,6 +9,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
 	"github.com/ringctl/ringctl/internal/judge/load"
 	"github.com/ringctl/ringctl/internal/ops/resolve"
@@ -16,14 +17,14 @@ import (
 
 // simulateOptions are the flags of ringctl simulate.
 type simulateOptions struct {
-	showOptions
+	cli.ShowOptions
 	model.WhatIf
-	loadOptions
+	cli.LoadOptions
 	loads bool
 }
 
-func newSimulateCommand(f *factory) *cobra.Command {
-	o := simulateOptions{showOptions: showOptions{factory: f}}
+func newSimulateCommand(f *cli.Factory) *cobra.Command {
+	o := simulateOptions{ShowOptions: cli.ShowOptions{Factory: f}}
 	c := &cobra.Command{
 		Use:   "simulate [RING]",
 		Short: "Simulate losing or adding instances, or other settings",
@@ -36,17 +37,18 @@ instances come to their limits. With shuffle sharding it also names the tenants 
 --shard-size simulates another shard size for the tenants in --tenant, or another default size without --tenant.
 ringctl warns if a smaller shard would hide recent data from queries.`,
 		Example:           "  ringctl simulate ingester --lose ingester-0,ingester-1\n  ringctl simulate ingester --lose-zone zone-a\n  ringctl simulate ingester --add 3\n  ringctl simulate ingester --replication-factor 2\n  ringctl simulate ingester --tokens 512 --loads",
-		ValidArgsFunction: f.completeRings,
+		ValidArgsFunction: f.CompleteRings,
 		RunE: func(c *cobra.Command, args []string) (err error) {
-			if o.ShardSize, err = givenShardSize(c); err != nil {
+			o.ShardSize, err = cli.GivenShardSize(c)
+			if err != nil {
 				return err
 			}
 			for flag, limit := range map[string]int{"add": 10000, "replication-factor": 100, "tokens": 1 << 16} {
 				if n, _ := c.Flags().GetInt(flag); c.Flags().Changed(flag) && (n < 1 || n > limit) {
-					return usageError("invalid --%s %d: use a number from 1 to %d", flag, n, limit)
+					return cli.UsageError("invalid --%s %d: use a number from 1 to %d", flag, n, limit)
 				}
 			}
-			o.Ring = first(args)
+			o.Ring = cli.First(args)
 			return o.run(c.Context())
 		},
 	}
@@ -58,48 +60,48 @@ ringctl warns if a smaller shard would hide recent data from queries.`,
 	flags.IntVar(&o.ReplicationFactor, "replication-factor", 0, "replication factor to simulate")
 	flags.IntVar(&o.Tokens, "tokens", 0, "number of tokens of every instance")
 	flags.StringSliceVar(&o.Tenants, "tenant", nil, "check the shards of these `tenants`")
-	addShardSizeFlag(c)
+	cli.AddShardSizeFlag(c)
 	flags.BoolVar(&o.loads, "loads", false,
 		"show the share of each instance before and after, of all keys or of one --tenant")
-	o.addWindowFlag(c, true)
+	o.AddWindowFlag(c, true)
 	c.Example += "\n  ringctl simulate ingester --tenant team-a --shard-size 6"
-	return withRules(c, unused("kafka-config"),
-		requires("loads", "remove add replication-factor tokens shard-size"))
+	return cli.WithRules(c, cli.Unused("kafka-config"),
+		cli.Requires("loads", "remove add replication-factor tokens shard-size"))
 }
 
-func (o *simulateOptions) resolveNames(names namer) (err error) {
-	o.Ring = names.ring(o.Ring)
-	o.Lose, err = names.instances(o.Ring, o.Lose...)
+func (o *simulateOptions) resolveNames(names cli.Namer) (err error) {
+	o.Ring = names.Ring(o.Ring)
+	o.Lose, err = names.Instances(o.Ring, o.Lose...)
 	if err != nil {
 		return err
 	}
-	o.Remove, err = names.instances(o.Ring, o.Remove...)
+	o.Remove, err = names.Instances(o.Ring, o.Remove...)
 	if err != nil {
 		return err
 	}
-	r, err := names.optionalRing(mainRing, o.Ring, slices.Concat(o.Lose, o.Remove)...)
+	r, err := names.OptionalRing(cli.MainRing, o.Ring, slices.Concat(o.Lose, o.Remove)...)
 	if err != nil {
 		return err
 	}
 	o.Ring = r.Name
 	for i, zone := range o.LoseZones {
-		o.LoseZones[i], _ = resolve.Zone(names.view, o.Ring, zone) // the simulation refuses an unknown one
+		o.LoseZones[i], _ = resolve.Zone(names.View, o.Ring, zone) // the simulation refuses an unknown one
 	}
 	return nil
 }
 
 func (o *simulateOptions) run(ctx context.Context) error {
 	if len(o.Lose)+len(o.LoseZones)+len(o.Remove)+o.Add+o.ReplicationFactor+o.Tokens == 0 && o.ShardSize == nil {
-		return usageError("nothing to simulate: " +
+		return cli.UsageError("nothing to simulate: " +
 			"use --lose, --lose-zone, --remove, --add, --shard-size, --replication-factor or --tokens")
 	}
 	if o.loads && len(o.Tenants) > 1 {
-		o.out.message("warning: with several tenants, --loads shows the shares of all keys")
+		o.Out.Message("warning: with several tenants, --loads shows the shares of all keys")
 	}
-	o.cluster.showsLoad = o.window > 0
+	o.Cluster.ShowsLoad = o.Window > 0
 	var sim *model.Simulation
-	err := o.show(ctx, func(s *model.Snapshot) (*render.Document, error) {
-		err := o.resolveNames(o.namesIn(s))
+	err := o.Show(ctx, func(s *model.Snapshot) (*render.Document, error) {
+		err := o.resolveNames(o.NamesIn(s))
 		if err != nil {
 			return nil, err
 		}
@@ -107,7 +109,7 @@ func (o *simulateOptions) run(ctx context.Context) error {
 			return nil, err
 		}
 		for _, limit := range sim.Limits {
-			o.out.message("warning: %s", limit)
+			o.Out.Message("warning: %s", limit)
 		}
 		return o.withPrediction(ctx, s, sim)
 	})
@@ -124,18 +126,18 @@ func (o *simulateOptions) withPrediction(ctx context.Context, s *model.Snapshot,
 	if !load.Measures(s, sim.Ring) {
 		return d, nil
 	}
-	r, err := o.measureIfPossible(ctx, o.factory, s, (*load.Meter).Measure)
+	r, err := o.MeasureIfPossible(ctx, o.Factory, s, (*load.Meter).Measure)
 	p := r.Predict(o.WhatIf)
 	if p == nil {
 		return d, err
 	}
 	for _, tenant := range o.Tenants {
 		if r.Tenant(tenant) == nil {
-			o.out.message("warning: no process has metrics of tenant %s, so it adds no load", tenant)
+			o.Out.Message("warning: no process has metrics of tenant %s, so it adds no load", tenant)
 		}
 	}
 	for _, warning := range p.Warnings {
-		o.out.message("warning: %s", warning)
+		o.Out.Message("warning: %s", warning)
 	}
 	document.AddPrediction(d, sim, p, o.loads, o.Tenants)
 	return d, nil

@@ -1,4 +1,4 @@
-package command
+package check
 
 import (
 	"context"
@@ -12,12 +12,13 @@ import (
 
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
 )
 
 // waitOptions are the flags of ringctl wait.
 type waitOptions struct {
-	*factory
+	*cli.Factory
 	conditions    []string
 	ring, allow   string
 	stableFor     time.Duration
@@ -25,8 +26,8 @@ type waitOptions struct {
 	reachedOnly   bool
 }
 
-func newWaitCommand(f *factory) *cobra.Command {
-	o := waitOptions{factory: f}
+func newWaitCommand(f *cli.Factory) *cobra.Command {
+	o := waitOptions{Factory: f}
 	c := &cobra.Command{
 		Use:   "wait",
 		Short: "Wait until a condition holds and stays stable",
@@ -47,61 +48,61 @@ Conditions (all of several --for must hold):
 	flags.StringArrayVar(&o.conditions, "for", nil, "the `condition`; can be repeated")
 	flags.StringVar(&o.ring, "ring", "", "the `ring` that the conditions apply to")
 	flags.StringVar(&o.allow, "allow", "ok", "the worst verdict that counts as healthy: ok or warning")
-	flags.Var(durationValue(&o.stableFor, 0), "stable-for", "how long the conditions must hold")
-	flags.Var(durationValue(&o.max, 5*time.Minute), "max", "give up after this time")
+	flags.Var(cli.DurationValue(&o.stableFor, 0), "stable-for", "how long the conditions must hold")
+	flags.Var(cli.DurationValue(&o.max, 5*time.Minute), "max", "give up after this time")
 	flags.BoolVar(&o.reachedOnly, "reached-only", false,
 		"ignore nodes that cannot be reached, for example through a tunnel; implies --assume-ready")
-	flags.Var(durationValue(&o.interval, 5*time.Second), "interval", "poll interval")
-	_ = c.RegisterFlagCompletionFunc("ring", f.completeAnyRing)
-	return withRules(c, unused("from kafka-config"))
+	flags.Var(cli.DurationValue(&o.interval, 5*time.Second), "interval", "poll interval")
+	_ = c.RegisterFlagCompletionFunc("ring", f.CompleteAnyRing)
+	return cli.WithRules(c, cli.Unused("from kafka-config"))
 }
 
 func (o *waitOptions) run(ctx context.Context) error {
 	if len(o.conditions) == 0 {
-		return usageError("--for is required; ringctl wait --help lists the conditions")
+		return cli.UsageError("--for is required; ringctl wait --help lists the conditions")
 	}
 	if !strings.EqualFold(o.allow, "ok") && !slices.Contains(o.conditions, "healthy") {
-		return usageError("--allow requires --for=healthy")
+		return cli.UsageError("--allow requires --for=healthy")
 	}
 	if o.stableFor >= o.max {
-		return usageError("--stable-for %s must be shorter than --max %s", o.stableFor, o.max)
+		return cli.UsageError("--stable-for %s must be shorter than --max %s", o.stableFor, o.max)
 	}
-	w := waiter{out: o.out, stableFor: o.stableFor, max: o.max, interval: o.interval, reachedOnly: o.reachedOnly}
+	w := Waiter{Out: o.Out, StableFor: o.stableFor, Max: o.max, Interval: o.interval, reachedOnly: o.reachedOnly}
 	if o.ring != "" && !slices.ContainsFunc(o.conditions, func(s string) bool { return s != "converged" }) {
-		return usageError("--ring has no effect with --for=converged, which compares all rings")
+		return cli.UsageError("--ring has no effect with --for=converged, which compares all rings")
 	}
 	for _, s := range o.conditions {
 		cond, err := o.parseCondition(s)
 		if err != nil {
 			return err
 		}
-		w.conditions = append(w.conditions, cond)
+		w.Conditions = append(w.Conditions, cond)
 	}
-	views, stable, err := w.wait(ctx, o.cluster)
+	views, stable, err := w.Wait(ctx, o.Cluster)
 	if err != nil {
 		return err
 	}
-	return o.out.print(waitDocument(views, stable))
+	return o.Out.Print(waitDocument(views, stable))
 }
 
-// waitResult is a document of kind WaitResult.
-type waitResult struct {
+// WaitResult is a document of kind WaitResult.
+type WaitResult struct {
 	Views  int            `json:"views"`
 	Stable model.Duration `json:"stableSeconds"`
 }
 
 func waitDocument(views []*model.Snapshot, stable time.Duration) *render.Document {
-	return &render.Document{Kind: "WaitResult", Data: waitResult{Views: len(views), Stable: model.Duration(stable)},
+	return &render.Document{Kind: "WaitResult", Data: WaitResult{Views: len(views), Stable: model.Duration(stable)},
 		Text: fmt.Sprintf("true in %s\n", model.Plural(len(views), "view")), Names: []string{"true"}}
 }
 
-// waiter polls all members until conditions hold.
-type waiter struct {
-	out         *printer
-	conditions  []condition
-	stableFor   time.Duration
-	max         time.Duration
-	interval    time.Duration
+// Waiter polls all members until conditions hold.
+type Waiter struct {
+	Out         *cli.Printer
+	Conditions  []Condition
+	StableFor   time.Duration
+	Max         time.Duration
+	Interval    time.Duration
 	reachedOnly bool // ignore members that cannot be reached
 
 	since   time.Time // start of the current period in which the conditions hold; zero if they do not
@@ -112,13 +113,13 @@ type waiter struct {
 	labelled bool // the label of the cluster is known
 }
 
-// wait returns the latest views and for how long the conditions have held.
-func (w *waiter) wait(ctx context.Context, cluster *connection) ([]*model.Snapshot, time.Duration, error) {
-	ctx, cancel := context.WithTimeout(ctx, w.max)
+// Wait returns the latest views and for how long the conditions have held.
+func (w *Waiter) Wait(ctx context.Context, cluster *cli.Connection) ([]*model.Snapshot, time.Duration, error) {
+	ctx, cancel := context.WithTimeout(ctx, w.Max)
 	defer cancel()
-	every := max(w.interval, 100*time.Millisecond)
-	if w.stableFor > 0 {
-		every = min(every, max(w.stableFor/2, 100*time.Millisecond))
+	every := max(w.Interval, 100*time.Millisecond)
+	if w.StableFor > 0 {
+		every = min(every, max(w.StableFor/2, 100*time.Millisecond))
 	}
 	ticker := time.NewTicker(every)
 	defer ticker.Stop()
@@ -146,8 +147,8 @@ func (w *waiter) wait(ctx context.Context, cluster *connection) ([]*model.Snapsh
 	}
 }
 
-func (w *waiter) connect(ctx context.Context, cluster *connection) (*client.Client, error) {
-	cfg, err := cluster.configWithLabel(ctx)
+func (w *Waiter) connect(ctx context.Context, cluster *cli.Connection) (*client.Client, error) {
+	cfg, err := cluster.ConfigWithLabel(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -171,7 +172,7 @@ func withoutDeadline(ctx context.Context) (context.Context, func()) {
 }
 
 // done reports whether the conditions have held long enough after another poll.
-func (w *waiter) done(ctx context.Context, views []*model.Snapshot, err error) bool {
+func (w *Waiter) done(ctx context.Context, views []*model.Snapshot, err error) bool {
 	missing := ""
 	if len(views) == 0 {
 		missing = fmt.Sprint(err)
@@ -180,15 +181,15 @@ func (w *waiter) done(ctx context.Context, views []*model.Snapshot, err error) b
 		if w.reachedOnly {
 			err = nil
 		}
-		missing = unmet(w.conditions, views, err)
+		missing = unmet(w.Conditions, views, err)
 	}
 	if missing == "" {
 		if w.since.IsZero() {
 			w.since = time.Now()
 		}
 		held := time.Since(w.since)
-		w.missing = fmt.Sprintf("stable for %s of %s", held.Round(time.Second), w.stableFor)
-		return held >= w.stableFor
+		w.missing = fmt.Sprintf("stable for %s of %s", held.Round(time.Second), w.StableFor)
+		return held >= w.StableFor
 	}
 	w.since = time.Time{}
 	if deadline, ok := ctx.Deadline(); ctx.Err() != nil || ok && !time.Now().Before(deadline) {
@@ -197,12 +198,12 @@ func (w *waiter) done(ctx context.Context, views []*model.Snapshot, err error) b
 	w.missing = missing
 	if missing != w.printed {
 		w.printed = missing
-		w.out.message("waiting: %s", missing)
+		w.Out.Message("waiting: %s", missing)
 	}
 	return false
 }
 
-func (w *waiter) timeoutError(ctx context.Context) error {
+func (w *Waiter) timeoutError(ctx context.Context) error {
 	if !errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		return ctx.Err()
 	}
@@ -210,10 +211,10 @@ func (w *waiter) timeoutError(ctx context.Context) error {
 	if !w.reached {
 		code = model.CodeNoView
 	}
-	return &model.Error{Code: code, Op: "wait", Err: fmt.Errorf("timed out after %s: %s", w.max, w.missing)}
+	return &model.Error{Code: code, Op: "wait", Err: fmt.Errorf("timed out after %s: %s", w.Max, w.missing)}
 }
 
-func unmet(conditions []condition, views []*model.Snapshot, err error) string {
+func unmet(conditions []Condition, views []*model.Snapshot, err error) string {
 	var missing []string
 	for _, cond := range conditions {
 		if ok, text := cond(views); !ok {

@@ -1,4 +1,4 @@
-package command
+package cli
 
 import (
 	"cmp"
@@ -10,13 +10,13 @@ import (
 	"github.com/ringctl/ringctl/cmd/ringctl/settings"
 )
 
-// audit writes one line per changed entry to the audit log.
-func (f *factory) audit(r *client.Result, command, reason string, forced bool, failure error) error {
+// Audit writes one line per changed entry to the audit log.
+func (f *Factory) Audit(r *client.Result, command, reason string, forced bool, failure error) error {
 	outcome := fmt.Sprintf("converged on %d of %d", r.Converged, r.Total)
 	if failure != nil {
 		outcome = failure.Error()
 	}
-	e := f.auditEntry(command, reason)
+	e := f.AuditEntry(command, reason)
 	e.Forced, e.Outcome = forced, outcome
 	var entries []settings.Entry
 	for _, s := range r.Plan.Steps {
@@ -29,11 +29,11 @@ func (f *factory) audit(r *client.Result, command, reason string, forced bool, f
 	if len(entries) == 0 {
 		return nil
 	}
-	return f.dirs.Audit(entries...)
+	return f.Dirs.Audit(entries...)
 }
 
-// auditEntry returns an entry with the time and the origin of a change.
-func (f *factory) auditEntry(command, reason string) settings.Entry {
+// AuditEntry returns an entry with the time and the origin of a change.
+func (f *Factory) AuditEntry(command, reason string) settings.Entry {
 	username := "unknown"
 	if u, err := user.Current(); err == nil {
 		username = u.Username
@@ -42,5 +42,6 @@ func (f *factory) auditEntry(command, reason string) settings.Entry {
 	if err != nil {
 		host = "unknown"
 	}
-	return settings.Entry{At: f.env.Now().UTC(), User: username, Host: host, Context: f.cluster.contextName, Command: command, Reason: reason}
+	return settings.Entry{At: f.Env.Now().UTC(), User: username, Host: host, Context: f.Cluster.ContextName,
+		Command: command, Reason: reason}
 }

@@ -1,4 +1,4 @@
-package command
+package cli
 
 import (
 	"cmp"
@@ -16,38 +16,39 @@ import (
 	"github.com/ringctl/ringctl/internal/ops/kube"
 )
 
-// config merges flags over the context.
-func (c *connection) config(ctx context.Context) (client.Config, error) {
+// Config merges flags over the context.
+func (c *Connection) Config(ctx context.Context) (client.Config, error) {
 	cfg := client.Config{
-		Seeds: c.seeds, HTTP: c.http, Label: cmp.Or(c.label, c.context.Label), Product: cmp.Or(c.product, c.context.Product),
-		Timeout:          cmp.Or(c.timeout, time.Duration(c.context.Timeout)),
-		HeartbeatTimeout: cmp.Or(c.heartbeatTimeout, time.Duration(c.context.HeartbeatTimeout)),
-		LeaseStore:       cmp.Or(c.leaseStore, c.context.LeaseStore),
-		KafkaConfig:      cmp.Or(c.kafkaConfig, c.context.KafkaConfig), KafkaStatus: c.context.KafkaStatus,
-		Etcd: c.etcd, Consul: c.consul, KVPrefixes: c.kvPrefixes,
+		Seeds: c.seeds, HTTP: c.HTTP, Label: cmp.Or(c.label, c.Context.Label), Product: cmp.Or(c.product, c.Context.Product),
+		Timeout:          cmp.Or(c.Timeout, time.Duration(c.Context.Timeout)),
+		HeartbeatTimeout: cmp.Or(c.heartbeatTimeout, time.Duration(c.Context.HeartbeatTimeout)),
+		LeaseStore:       cmp.Or(c.leaseStore, c.Context.LeaseStore),
+		KafkaConfig:      cmp.Or(c.kafkaConfig, c.Context.KafkaConfig), KafkaStatus: c.Context.KafkaStatus,
+		Etcd: c.Etcd, Consul: c.Consul, KVPrefixes: c.kvPrefixes,
 		Now: c.env.Now, Dial: c.env.Dial, Profiles: map[string]model.Profile{},
 	}
 	if c.isSet["label"] {
 		cfg.Label = c.label
 	}
 	var err error
-	if len(c.selected()) == 0 {
-		cfg.Seeds, cfg.HTTP, cfg.Etcd, cfg.Consul = c.context.Seeds, c.context.HTTP, c.context.Etcd, c.context.Consul
+	if len(c.Selected()) == 0 {
+		cfg.Seeds, cfg.HTTP, cfg.Etcd, cfg.Consul = c.Context.Seeds, c.Context.HTTP, c.Context.Etcd, c.Context.Consul
 	}
 	if err := moveURLs(&cfg); err != nil {
 		return cfg, err
 	}
 	if len(cfg.KVPrefixes) == 0 {
-		cfg.KVPrefixes = c.context.KVPrefixes
+		cfg.KVPrefixes = c.Context.KVPrefixes
 	}
-	if slices.Contains(c.given, "--kv-prefix") && len(cfg.Etcd) == 0 && cfg.Consul == "" {
-		return cfg, usageError("--kv-prefix requires --etcd or --consul")
+	if slices.Contains(c.Given, "--kv-prefix") && len(cfg.Etcd) == 0 && cfg.Consul == "" {
+		return cfg, UsageError("--kv-prefix requires --etcd or --consul")
 	}
-	if cfg.Platform, err = c.platform(); err != nil {
+	cfg.Platform, err = c.Platform()
+	if err != nil {
 		return cfg, err
 	}
 	if cfg.TLS, err = c.loadTLS(ctx, cfg.Platform); err != nil {
-		return cfg, usageError("%w", err)
+		return cfg, UsageError("%w", err)
 	}
 	if cfg.Platform != nil && (len(cfg.Etcd) > 0 || cfg.Consul != "") {
 		cfg.Platform, cfg.Pods, cfg.Dial = nil, cfg.Platform, cfg.Platform.Dial
@@ -57,7 +58,7 @@ func (c *connection) config(ctx context.Context) (client.Config, error) {
 			return cfg, model.Fail(model.CodeNoView, "", "", "%w", err)
 		}
 	}
-	cfg.Pods = cmp.Or(cfg.Pods, c.inside)
+	cfg.Pods = cmp.Or(cfg.Pods, c.Inside)
 	return cfg, c.addFacts(&cfg)
 }
 
@@ -68,7 +69,7 @@ func moveURLs(cfg *client.Config) error {
 	_, gossipPort, _ := net.SplitHostPort(client.DefaultSeed) // a constant
 	for _, seed := range cfg.Seeds {
 		switch u, err := url.Parse(seed); {
-		case err != nil || u.Host == "" || !among("http https", u.Scheme):
+		case err != nil || u.Host == "" || !Among("http https", u.Scheme):
 			seeds = append(seeds, seed)
 		case u.Port() == gossipPort:
 			seeds = append(seeds, u.Host)
@@ -77,7 +78,7 @@ func moveURLs(cfg *client.Config) error {
 		}
 	}
 	if len(seeds) > 0 && len(urls) > 0 {
-		return usageError("--seeds has both gossip addresses and URLs; use one kind")
+		return UsageError("--seeds has both gossip addresses and URLs; use one kind")
 	}
 	cfg.Seeds, cfg.HTTP = seeds, slices.Concat(cfg.HTTP, urls)
 	for i, addr := range cfg.HTTP {
@@ -89,20 +90,20 @@ func moveURLs(cfg *client.Config) error {
 }
 
 // addFacts adds what the user states about the cluster. A flag also overrides the context's settings of single rings.
-func (c *connection) addFacts(cfg *client.Config) error {
+func (c *Connection) addFacts(cfg *client.Config) error {
 	zoneAware, err := parseSwitch("zone-aware", c.zoneAware)
-	cfg.ZoneAware, cfg.ExtendWrites, cfg.AssumeReady = c.context.ZoneAware, c.context.ExtendWrites, c.context.AssumeReady
+	cfg.ZoneAware, cfg.ExtendWrites, cfg.AssumeReady = c.Context.ZoneAware, c.Context.ExtendWrites, c.Context.AssumeReady
 	if c.isSet["zone-aware"] {
 		cfg.ZoneAware = zoneAware
 	}
 	if c.isSet["extend-writes"] {
-		cfg.ExtendWrites, _ = parseSwitch("extend-writes", c.extendWrites) // checkValues has checked it
+		cfg.ExtendWrites, _ = parseSwitch("extend-writes", c.extendWrites) // CheckValues has checked it
 	}
 	if c.isSet["assume-ready"] {
 		cfg.AssumeReady = c.assumeReady
 	}
-	cfg.ReplicationFactor = cmp.Or(c.replicationFactor, c.context.ReplicationFactor)
-	for name, r := range c.context.Rings {
+	cfg.ReplicationFactor = cmp.Or(c.replicationFactor, c.Context.ReplicationFactor)
+	for name, r := range c.Context.Rings {
 		p := model.Profile{ReplicationFactor: r.ReplicationFactor, ZoneAware: r.ZoneAware,
 			HeartbeatTimeout: time.Duration(r.HeartbeatTimeout), Stateless: r.Stateless}
 		if p.ReplicationFactor > 0 {
@@ -115,7 +116,7 @@ func (c *connection) addFacts(cfg *client.Config) error {
 	}
 	ports := c.httpPorts
 	if len(ports) == 0 {
-		ports = c.context.HTTPPorts
+		ports = c.Context.HTTPPorts
 	}
 	if len(ports) > 0 {
 		cfg.HTTPPort, cfg.HTTPPorts = ports[0], ports[1:]
@@ -123,36 +124,36 @@ func (c *connection) addFacts(cfg *client.Config) error {
 	return err
 }
 
-// platform returns the Kubernetes cluster that is selected, or nil. The plugin of kubectl uses the current namespace if
+// Platform returns the Kubernetes cluster that is selected, or nil. The plugin of kubectl uses the current namespace if
 // nothing is selected.
-func (c *connection) platform() (client.Platform, error) {
-	target, selector := c.kube, c.kubeSelector
-	if len(c.selected()) == 0 {
-		target, selector = c.context.Kube, cmp.Or(selector, c.context.KubeSelector)
+func (c *Connection) Platform() (client.Platform, error) {
+	target, selector := c.Kube, c.KubeSelector
+	if len(c.Selected()) == 0 {
+		target, selector = c.Context.Kube, cmp.Or(selector, c.Context.KubeSelector)
 	}
 	switch {
-	case c.inside != nil && len(c.selected()) == 0:
-		return c.inside, nil
-	case c.inside != nil:
+	case c.Inside != nil && len(c.Selected()) == 0:
+		return c.Inside, nil
+	case c.Inside != nil:
 		return nil, nil
 	case target != "":
 		t, err := kube.ParseTarget(target)
 		if err != nil {
-			return nil, usageError("%w", err)
+			return nil, UsageError("%w", err)
 		}
 		t.Selector = selector
 		return c.env.kubectl.Open(t), nil
-	case c.env.Plugin && c.contextName == "" && len(c.selected()) == 0:
+	case c.env.Plugin && c.ContextName == "" && len(c.Selected()) == 0:
 		return c.env.kubectl.Open(kube.Target{Selector: selector}), nil
-	case slices.Contains(c.given, "--kube-selector"):
-		return nil, usageError("--kube-selector requires --kube")
+	case slices.Contains(c.Given, "--kube-selector"):
+		return nil, UsageError("--kube-selector requires --kube")
 	}
 	return nil, nil
 }
 
 // loadTLS reads the certificates from files, or from a Secret of the platform.
-func (c *connection) loadTLS(ctx context.Context, platform client.Platform) (*tls.Config, error) {
-	t := cmp.Or(c.tls, c.context.TLS)
+func (c *Connection) loadTLS(ctx context.Context, platform client.Platform) (*tls.Config, error) {
+	t := cmp.Or(c.TLS, c.Context.TLS)
 	if t.KubeSecret == "" {
 		return t.Load()
 	}

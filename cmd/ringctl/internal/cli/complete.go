@@ -1,4 +1,4 @@
-package command
+package cli
 
 import (
 	"context"
@@ -13,12 +13,13 @@ import (
 	"github.com/ringctl/ringctl/internal/ops/resolve"
 )
 
-func fixed(values ...string) cobra.CompletionFunc {
+// Fixed completes a list of values that does not depend on the cluster.
+func Fixed(values ...string) cobra.CompletionFunc {
 	return cobra.FixedCompletions(values, cobra.ShellCompDirectiveNoFileComp)
 }
 
-// completeList completes the last of several values separated by commas.
-func completeList(one cobra.CompletionFunc) cobra.CompletionFunc {
+// CompleteList completes the last of several values separated by commas.
+func CompleteList(one cobra.CompletionFunc) cobra.CompletionFunc {
 	return func(c *cobra.Command, args []string, partial string) ([]cobra.Completion, cobra.ShellCompDirective) {
 		done := partial[:strings.LastIndexByte(partial, ',')+1]
 		values, directive := one(c, args, partial[len(done):])
@@ -35,22 +36,25 @@ func completeList(one cobra.CompletionFunc) cobra.CompletionFunc {
 // completionTimeout bounds how long a completion waits for the cluster.
 const completionTimeout = 2 * time.Second
 
-// namesFromCluster returns names from one view. It returns none on failure, because a completion must not print errors.
-func (f *factory) namesFromCluster(c *cobra.Command, names func(*model.Snapshot) []string) ([]string, cobra.ShellCompDirective) {
-	if err := f.parseFlags(c); err != nil {
+// NamesFromCluster returns names from one view. It returns none on failure, because a completion must not print errors.
+func (f *Factory) NamesFromCluster(
+	c *cobra.Command, names func(*model.Snapshot) []string,
+) ([]string, cobra.ShellCompDirective) {
+	if err := f.ParseFlags(c); err != nil {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}
-	f.out.quiet = true
+	f.Out.Quiet = true
 	ctx, cancel := context.WithTimeout(context.Background(), completionTimeout)
 	defer cancel()
-	s, err := f.cluster.snapshot(ctx)
+	s, err := f.Cluster.Snapshot(ctx)
 	if err != nil {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}
 	return names(s), cobra.ShellCompDirectiveNoFileComp
 }
 
-func ringNames(s *model.Snapshot) []string {
+// RingNames returns the names of the instance rings.
+func RingNames(s *model.Snapshot) []string {
 	var out []string
 	for i := range s.Rings {
 		out = append(out, s.Rings[i].Name)
@@ -58,7 +62,8 @@ func ringNames(s *model.Snapshot) []string {
 	return out
 }
 
-func partitionRingNames(s *model.Snapshot) []string {
+// PartitionRingNames returns the names of the partition rings.
+func PartitionRingNames(s *model.Snapshot) []string {
 	var out []string
 	for i := range s.PartitionRings {
 		out = append(out, s.PartitionRings[i].Name)
@@ -80,48 +85,57 @@ func instanceNames(s *model.Snapshot, ring string, given []string) []string {
 }
 
 // completeFirst completes only the first argument.
-func (f *factory) completeFirst(c *cobra.Command, args []string, names func(*model.Snapshot) []string) ([]string, cobra.ShellCompDirective) {
+func (f *Factory) completeFirst(
+	c *cobra.Command, args []string, names func(*model.Snapshot) []string,
+) ([]string, cobra.ShellCompDirective) {
 	if len(args) > 0 {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}
-	return f.namesFromCluster(c, names)
+	return f.NamesFromCluster(c, names)
 }
 
-func (f *factory) completeRings(c *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
-	return f.completeFirst(c, args, ringNames)
+// CompleteRings completes the first argument with an instance ring.
+func (f *Factory) CompleteRings(c *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
+	return f.completeFirst(c, args, RingNames)
 }
 
-func (f *factory) completePartitionRings(c *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
-	return f.completeFirst(c, args, partitionRingNames)
+// CompletePartitionRings completes the first argument with a partition ring.
+func (f *Factory) CompletePartitionRings(
+	c *cobra.Command, args []string, _ string,
+) ([]string, cobra.ShellCompDirective) {
+	return f.completeFirst(c, args, PartitionRingNames)
 }
 
-func (f *factory) completeAnyRing(c *cobra.Command, _ []string, _ string) ([]string, cobra.ShellCompDirective) {
-	return f.namesFromCluster(c, func(s *model.Snapshot) []string { return append(ringNames(s), partitionRingNames(s)...) })
+// CompleteAnyRing completes a ring of either kind.
+func (f *Factory) CompleteAnyRing(c *cobra.Command, _ []string, _ string) ([]string, cobra.ShellCompDirective) {
+	return f.NamesFromCluster(c, func(s *model.Snapshot) []string {
+		return append(RingNames(s), PartitionRingNames(s)...)
+	})
 }
 
-// completeRingMembers completes a ring, then its instances.
-func (f *factory) completeRingMembers(c *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
+// CompleteRingMembers completes a ring, then its instances.
+func (f *Factory) CompleteRingMembers(c *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 	if len(args) == 0 {
-		return f.namesFromCluster(c, ringNames)
+		return f.NamesFromCluster(c, RingNames)
 	}
-	return f.namesFromCluster(c, func(s *model.Snapshot) []string { return instanceNames(s, args[0], args[1:]) })
+	return f.NamesFromCluster(c, func(s *model.Snapshot) []string { return instanceNames(s, args[0], args[1:]) })
 }
 
-// completeMembers completes instances of any ring.
-func (f *factory) completeMembers(c *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
-	return f.namesFromCluster(c, func(s *model.Snapshot) []string { return instanceNames(s, "", args) })
+// CompleteMembers completes instances of any ring.
+func (f *Factory) CompleteMembers(c *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
+	return f.NamesFromCluster(c, func(s *model.Snapshot) []string { return instanceNames(s, "", args) })
 }
 
-// completeInstances completes a flag with instances of the ring that is the first argument, or of any ring.
-func (f *factory) completeInstances(c *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
-	return f.namesFromCluster(c, func(s *model.Snapshot) []string { return instanceNames(s, first(args), nil) })
+// CompleteInstances completes a flag with instances of the ring that is the first argument, or of any ring.
+func (f *Factory) CompleteInstances(c *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
+	return f.NamesFromCluster(c, func(s *model.Snapshot) []string { return instanceNames(s, First(args), nil) })
 }
 
-// completeZones completes the zones of the ring that is the first argument, or of all rings.
-func (f *factory) completeZones(c *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
-	return f.namesFromCluster(c, func(s *model.Snapshot) []string {
+// CompleteZones completes the zones of the ring that is the first argument, or of all rings.
+func (f *Factory) CompleteZones(c *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
+	return f.NamesFromCluster(c, func(s *model.Snapshot) []string {
 		var out []string
-		for _, r := range resolve.Rings(s, first(args)) {
+		for _, r := range resolve.Rings(s, First(args)) {
 			for _, z := range r.Zones {
 				if z.Name != "" && !slices.Contains(out, z.Name) {
 					out = append(out, z.Name)
@@ -132,11 +146,13 @@ func (f *factory) completeZones(c *cobra.Command, args []string, _ string) ([]st
 	})
 }
 
-// completeConditions completes the conditions of ringctl wait, and the instances that some of them name.
-func (f *factory) completeConditions(c *cobra.Command, _ []string, partial string) ([]string, cobra.ShellCompDirective) {
+// CompleteConditions completes the conditions of ringctl wait, and the instances that some of them name.
+func (f *Factory) CompleteConditions(
+	c *cobra.Command, _ []string, partial string,
+) ([]string, cobra.ShellCompDirective) {
 	for _, prefix := range []string{"joined=", "gone="} {
 		if strings.HasPrefix(partial, prefix) {
-			names, directive := f.completeMembers(c, nil, "")
+			names, directive := f.CompleteMembers(c, nil, "")
 			for i := range names {
 				names[i] = prefix + names[i]
 			}
@@ -146,7 +162,8 @@ func (f *factory) completeConditions(c *cobra.Command, _ []string, partial strin
 	return []string{"healthy", "converged", "joined=", "gone=", "members=", "partition/"}, cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveNoSpace
 }
 
-func (f *factory) completePartitions(c *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
+// CompletePartitions completes the first argument with a partition, and shows its state.
+func (f *Factory) CompletePartitions(c *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 	return f.completeFirst(c, args, func(s *model.Snapshot) []string {
 		var out []string
 		for i := range s.PartitionRings {
@@ -158,7 +175,8 @@ func (f *factory) completePartitions(c *cobra.Command, args []string, _ string) 
 	})
 }
 
-func (f *factory) completeOwners(c *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
+// CompleteOwners completes the first argument with an owner, and shows its partition.
+func (f *Factory) CompleteOwners(c *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 	return f.completeFirst(c, args, func(s *model.Snapshot) []string {
 		var out []string
 		for i := range s.PartitionRings {
@@ -176,12 +194,12 @@ func (f *factory) completeOwners(c *cobra.Command, args []string, _ string) ([]s
 	})
 }
 
-// completeGossip completes up to two gossip members.
-func (f *factory) completeGossip(c *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
+// CompleteGossip completes up to two gossip members.
+func (f *Factory) CompleteGossip(c *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 	if len(args) > 1 {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}
-	return f.namesFromCluster(c, func(s *model.Snapshot) []string {
+	return f.NamesFromCluster(c, func(s *model.Snapshot) []string {
 		var out []string
 		for _, m := range s.Nodes {
 			out = append(out, m.Name)
@@ -190,8 +208,9 @@ func (f *factory) completeGossip(c *cobra.Command, args []string, _ string) ([]s
 	})
 }
 
-func (f *factory) completeContexts(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
-	file, err := f.dirs.Load()
+// CompleteContexts completes the name of a saved context.
+func (f *Factory) CompleteContexts(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
+	file, err := f.Dirs.Load()
 	if err != nil {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}

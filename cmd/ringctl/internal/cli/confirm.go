@@ -1,4 +1,4 @@
-package command
+package cli
 
 import (
 	"bufio"
@@ -12,24 +12,24 @@ import (
 	"github.com/ringctl/ringctl/client/model"
 )
 
-// confirmOptions are the flags that confirm a change without a prompt.
-type confirmOptions struct {
-	*factory
-	yes     bool
-	confirm string
-	// byAge is true if the instances are selected by the age of their heartbeats.
-	byAge bool
+// ConfirmOptions are the flags that confirm a change without a prompt.
+type ConfirmOptions struct {
+	*Factory
+	Yes     bool
+	Confirm string
+	// ByAge is true if the instances are selected by the age of their heartbeats.
+	ByAge bool
 }
 
-// askToConfirm requires the confirmation that the danger of the plan calls for, from a flag or at the terminal.
-func (o *confirmOptions) askToConfirm(ctx context.Context, p *client.Plan) error {
+// AskToConfirm requires the confirmation that the danger of the plan calls for, from a flag or at the terminal.
+func (o *ConfirmOptions) AskToConfirm(ctx context.Context, p *client.Plan) error {
 	op := string(p.Action) + " " + planSubject(p)
 	switch {
-	case o.yes && o.confirm == "" && o.byAge && p.IsRoutine(): // a job cannot know the number of instances
+	case o.Yes && o.Confirm == "" && o.ByAge && p.IsRoutine(): // a job cannot know the number of instances
 		return nil
 	case p.Danger == client.Severe:
 		return o.askToType(ctx, op, p.Confirm)
-	case p.Danger == client.Harmless, o.yes, o.confirm != "" && o.confirm == planSubject(p):
+	case p.Danger == client.Harmless, o.Yes, o.Confirm != "" && o.Confirm == planSubject(p):
 		return nil
 	}
 	return o.askAtTerminal(ctx, op, "--yes", op+"? [y/N] ", func(typed string) bool {
@@ -38,29 +38,29 @@ func (o *confirmOptions) askToConfirm(ctx context.Context, p *client.Plan) error
 }
 
 // askToType confirms a dangerous change by a text, from --confirm or at the terminal.
-func (o *confirmOptions) askToType(ctx context.Context, op, want string) error {
+func (o *ConfirmOptions) askToType(ctx context.Context, op, want string) error {
 	flag := "--confirm=" + want
 	switch {
-	case o.confirm == want:
+	case o.Confirm == want:
 		return nil
-	case o.confirm != "":
+	case o.Confirm != "":
 		return model.Fail(model.CodeConfirm, op, "check the plan again, then confirm it with "+flag,
-			"--confirm=%s does not match the planned change", o.confirm)
-	case o.yes:
-		o.out.message("--yes does not confirm a dangerous change")
+			"--confirm=%s does not match the planned change", o.Confirm)
+	case o.Yes:
+		o.Out.Message("--yes does not confirm a dangerous change")
 	}
 	prompt := fmt.Sprintf("This change is dangerous. Type %s to continue: ", want)
 	return o.askAtTerminal(ctx, op, flag, prompt, func(typed string) bool { return typed == want })
 }
 
 // askAtTerminal prompts for a confirmation. Without a terminal, its error names the flag that replaces the prompt.
-func (o *confirmOptions) askAtTerminal(ctx context.Context, op, flag, prompt string, confirms func(string) bool) error {
+func (o *ConfirmOptions) askAtTerminal(ctx context.Context, op, flag, prompt string, confirms func(string) bool) error {
 	refused := &model.Error{Code: model.CodeConfirm, Op: op, Err: errors.New("not confirmed, nothing was changed")}
-	if !o.env.StdinTerminal {
+	if !o.Env.StdinTerminal {
 		refused.Hint = "add " + flag + " (or --dry-run to run only the checks)"
 		return refused
 	}
-	typed, err := o.prompt(ctx, prompt)
+	typed, err := o.Prompt(ctx, prompt)
 	if err != nil || confirms(typed) {
 		return err
 	}
@@ -80,16 +80,16 @@ func planSubject(p *client.Plan) string {
 	return strings.Join(ids, ", ")
 }
 
-// prompt reads one line from the terminal, or returns when ctx ends.
-func (f *factory) prompt(ctx context.Context, text string) (string, error) {
-	fmt.Fprint(f.env.Stderr, text)
+// Prompt reads one line from the terminal, or returns when ctx ends.
+func (f *Factory) Prompt(ctx context.Context, text string) (string, error) {
+	fmt.Fprint(f.Env.Stderr, text)
 	type line struct {
 		text string
 		err  error
 	}
 	got := make(chan line, 1)
 	go func() { // ends with the process: a read from a terminal cannot be interrupted
-		text, err := bufio.NewReader(f.env.Stdin).ReadString('\n')
+		text, err := bufio.NewReader(f.Env.Stdin).ReadString('\n')
 		got <- line{strings.TrimSpace(text), err}
 	}()
 	select {

@@ -1,4 +1,4 @@
-package command
+package cli
 
 import (
 	"context"
@@ -45,8 +45,8 @@ type Cluster struct {
 	Marks client.BuiltMarks
 }
 
-// dashboard returns the settings that every dashboard shares.
-func (f *factory) dashboard() Top {
-	return Top{Color: f.out.colorStdout(), ASCII: f.env.Getenv("RINGCTL_ASCII") != "", Mouse: true, In: f.env.Stdin,
-		Out: direct(f.env.Stdout)}
+// Dashboard returns the settings that every dashboard shares.
+func (f *Factory) Dashboard() Top {
+	return Top{Color: f.Out.ColorStdout(), ASCII: f.Env.Getenv("RINGCTL_ASCII") != "", Mouse: true, In: f.Env.Stdin,
+		Out: Direct(f.Env.Stdout)}
 }

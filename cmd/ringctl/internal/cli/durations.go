@@ -1,4 +1,4 @@
-package command
+package cli
 
 import (
 	"errors"
@@ -9,9 +9,9 @@ import (
 	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
-// durationValue sets d to a default, and returns the value of a flag that changes it. It replaces the durations of
+// DurationValue sets d to a default, and returns the value of a flag that changes it. It replaces the durations of
 // pflag, which know no days, weeks or years.
-func durationValue(d *time.Duration, byDefault time.Duration) pflag.Value {
+func DurationValue(d *time.Duration, byDefault time.Duration) pflag.Value {
 	*d = byDefault
 	return (*duration)(d)
 }
@@ -42,14 +42,14 @@ func (d *duration) Set(text string) error {
 	return nil
 }
 
-// parseTime reads the time or the age in a flag; the zero time is returned for "".
-func parseTime(flag, text string, now time.Time) (time.Time, error) {
+// ParseTime reads the time or the age in a flag; the zero time is returned for "".
+func ParseTime(flag, text string, now time.Time) (time.Time, error) {
 	if text == "" {
 		return time.Time{}, nil
 	}
 	t, err := humanize.ParseTime(text, now)
 	if err != nil {
-		return t, usageError("invalid --%s %q: %w", flag, text, err)
+		return t, UsageError("invalid --%s %q: %w", flag, text, err)
 	}
 	return t, nil
 }

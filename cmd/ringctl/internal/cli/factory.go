@@ -1,4 +1,9 @@
-package command
+// Package cli has what the commands of ringctl share: the environment, the flags that select a cluster, the rules for
+// flags, the names and their completion, and the output.
+//
+// Start with [Factory], which every command gets. Its [Connection] finds the cluster, and its [Printer] writes results
+// and messages. The types whose names end in Options are groups of flags that several commands embed.
+package cli
 
 import (
 	"context"
@@ -39,16 +44,16 @@ type Env struct {
 	kubectl *kube.Kubectl // shared by all connections of a run
 }
 
-// factory holds what all commands share.
-type factory struct {
-	env     Env
-	dirs    settings.Dirs
-	out     *printer
-	cluster *connection
+// Factory holds what all commands share.
+type Factory struct {
+	Env     Env
+	Dirs    settings.Dirs
+	Out     *Printer
+	Cluster *Connection
 }
 
-// newFactory returns the factory of one run, which the caller must close.
-func newFactory(env Env) *factory {
+// NewFactory returns the factory of one run, which the caller must close.
+func NewFactory(env Env) *Factory {
 	if env.Now == nil {
 		env.Now = time.Now
 	}
@@ -58,51 +63,51 @@ func newFactory(env Env) *factory {
 	if env.kubectl == nil {
 		env.kubectl = &kube.Kubectl{}
 	}
-	f := &factory{env: env, dirs: settings.FindDirs(env.Getenv), out: &printer{env: env}}
-	f.cluster = &connection{env: env, dirs: f.dirs, out: f.out}
+	f := &Factory{Env: env, Dirs: settings.FindDirs(env.Getenv), Out: &Printer{env: env}}
+	f.Cluster = &Connection{env: env, dirs: f.Dirs, out: f.Out}
 	return f
 }
 
 // Close ends the connections to Kubernetes.
-func (f *factory) Close() { f.env.kubectl.Close() }
+func (f *Factory) Close() { f.Env.kubectl.Close() }
 
 // ForContext returns a quiet factory for a saved cluster, to which no flag applies. It is closed together with f.
-func (f *factory) ForContext(name string) (*factory, error) {
-	other := newFactory(f.env)
-	other.out.quiet = true
-	other.cluster.contextName, other.cluster.zoneAware, other.cluster.extendWrites = name, "auto", "auto"
-	other.cluster.given = other.cluster.selectingFlags()
-	return other, other.cluster.useContext()
+func (f *Factory) ForContext(name string) (*Factory, error) {
+	other := NewFactory(f.Env)
+	other.Out.Quiet = true
+	other.Cluster.ContextName, other.Cluster.zoneAware, other.Cluster.extendWrites = name, "auto", "auto"
+	other.Cluster.Given = other.Cluster.SelectingFlags()
+	return other, other.Cluster.useContext()
 }
 
-// checkWritable refuses changes through a read-only context.
-func (f *factory) checkWritable(action client.Action) error {
-	if !f.cluster.context.ReadOnly {
+// CheckWritable refuses changes through a read-only context.
+func (f *Factory) CheckWritable(action client.Action) error {
+	if !f.Cluster.Context.ReadOnly {
 		return nil
 	}
-	name := f.cluster.contextName
+	name := f.Cluster.ContextName
 	return &model.Error{Code: model.CodeRefused, Op: string(action), Err: fmt.Errorf("context %s is read-only", name),
 		Hint: "ringctl context set " + name + " --read-only=false allows changes"}
 }
 
-// parseFlags fills the flags of all commands from the environment and the context, and checks them.
-func (f *factory) parseFlags(c *cobra.Command) error {
+// ParseFlags fills the flags of all commands from the environment and the context, and checks them.
+func (f *Factory) ParseFlags(c *cobra.Command) error {
 	if c.Name() == cobra.ShellCompRequestCmd || c.Name() == cobra.ShellCompNoDescRequestCmd {
-		return nil // the flags of the completed line are parsed by namesFromCluster
+		return nil // the flags of the completed line are parsed by NamesFromCluster
 	}
-	if err := checkFlagUse(c); err != nil {
+	if err := CheckFlagUse(c); err != nil {
 		return err
 	}
 	all, warning := c.Root().PersistentFlags(), timeoutWarning(c) // before variables count as flags
-	f.cluster.given = f.cluster.selectingFlags()
-	if err := flagsFromEnvironment(all, f.env.Getenv); err != nil {
+	f.Cluster.Given = f.Cluster.SelectingFlags()
+	if err := flagsFromEnvironment(all, f.Env.Getenv); err != nil {
 		return err
 	}
-	if err := f.out.parseFlags(); err != nil {
+	if err := f.Out.ParseFlags(); err != nil {
 		return err
 	}
 	if warning != "" {
-		f.out.once("warning: %s", warning)
+		f.Out.Once("warning: %s", warning)
 	}
-	return f.cluster.parseFlags(all)
+	return f.Cluster.parseFlags(all)
 }

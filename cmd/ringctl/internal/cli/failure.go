@@ -1,4 +1,4 @@
-package command
+package cli
 
 import (
 	"context"
@@ -14,8 +14,8 @@ import (
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
 )
 
-// failure is the error of a command: a document of kind Error.
-type failure struct {
+// Failure is the error of a command: a document of kind Error.
+type Failure struct {
 	// Code is the name of the exit code, such as "not-found".
 	Code     string `json:"code"`
 	ExitCode int    `json:"exitCode"`
@@ -23,15 +23,15 @@ type failure struct {
 	Hint     string `json:"hint,omitempty"`
 }
 
-// exitCode prints an error and returns its exit code.
-func (p *printer) exitCode(ctx context.Context, err error) int {
+// ExitCode prints an error and returns its exit code.
+func (p *Printer) ExitCode(ctx context.Context, err error) int {
 	if err == nil {
 		return model.CodeOK.Exit()
 	}
 	if nagios, ok := errors.AsType[monitor.State](err); ok {
 		return nagios.Exit
 	}
-	code, message, hint := model.CodeOf(err), strings.TrimSpace(err.Error()), p.asTyped(model.HintOf(err))
+	code, message, hint := model.CodeOf(err), strings.TrimSpace(err.Error()), p.AsTyped(model.HintOf(err))
 	_, typed := errors.AsType[*model.Error](err)
 	switch {
 	case errors.Is(ctx.Err(), context.Canceled):
@@ -41,7 +41,7 @@ func (p *printer) exitCode(ctx context.Context, err error) int {
 	}
 	if p.wantsJSON() {
 		// It goes to standard error, so that a program never takes it for an empty result.
-		d := &render.Document{Kind: "Error", Data: failure{code.String(), code.Exit(), message, hint}}
+		d := &render.Document{Kind: "Error", Data: Failure{code.String(), code.Exit(), message, hint}}
 		asJSON, _ := render.ParseFormat("json")
 		_ = asJSON.Write(p.env.Stderr, d, render.Layout{}, true) // the exit code remains
 		return code.Exit()
@@ -58,16 +58,16 @@ func (p *printer) exitCode(ctx context.Context, err error) int {
 		prefix = "refused:"
 	default:
 	}
-	p.toStderr(render.Paint(p.colorStderr(), render.Bad, prefix) + " " + render.Clean(message))
+	p.ToStderr(render.Paint(p.ColorStderr(), render.Bad, prefix) + " " + render.Clean(message))
 	if hint != "" {
-		p.toStderr("hint: " + render.Clean(hint))
+		p.ToStderr("hint: " + render.Clean(hint))
 	}
 	return code.Exit()
 }
 
 // wantsJSON reports whether the output format is JSON. It reads the arguments again, because a mistake in them may
 // have ended the parsing before the flag.
-func (p *printer) wantsJSON() bool {
+func (p *Printer) wantsJSON() bool {
 	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
 	flags.SetOutput(io.Discard)
 	flags.ParseErrorsAllowlist.UnknownFlags = true

@@ -1,4 +1,4 @@
-package command
+package cli
 
 import (
 	"context"
@@ -13,25 +13,26 @@ import (
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
 )
 
-// followOptions select how a long-running command reads the cluster.
-type followOptions struct {
-	join, observe bool
+// FollowOptions select how a long-running command reads the cluster.
+type FollowOptions struct {
+	join, Observe bool
 	advertise     string
 	interval      time.Duration
 }
 
-func (o *followOptions) addFlags(c *cobra.Command) {
+// AddFlags adds --join, --observe, --advertise and --interval.
+func (o *FollowOptions) AddFlags(c *cobra.Command) {
 	f := c.Flags()
 	f.BoolVar(&o.join, "join", false, "join the cluster as a guest, to see changes as they spread")
-	f.BoolVar(&o.observe, "observe", false, "poll one node, without joining the cluster")
+	f.BoolVar(&o.Observe, "observe", false, "poll one node, without joining the cluster")
 	f.StringVar(&o.advertise, "advertise", "", "`ip:port` at which nodes reach this machine, with --join")
-	f.Var(durationValue(&o.interval, 0), "interval", "poll interval when observing (default 5s)")
+	f.Var(DurationValue(&o.interval, 0), "interval", "poll interval when observing (default 5s)")
 	c.MarkFlagsMutuallyExclusive("join", "observe")
 }
 
-// client returns a client that joins the cluster if join is true.
-func (o *followOptions) client(ctx context.Context, cluster *connection, join bool) (*client.Client, error) {
-	cfg, err := cluster.configWithLabel(ctx)
+// Client returns a client that joins the cluster if join is true.
+func (o *FollowOptions) Client(ctx context.Context, cluster *Connection, join bool) (*client.Client, error) {
+	cfg, err := cluster.ConfigWithLabel(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -39,24 +40,25 @@ func (o *followOptions) client(ctx context.Context, cluster *connection, join bo
 	return client.New(cfg)
 }
 
-// showOptions belong to commands that print one snapshot, or with --watch one after each change.
-type showOptions struct {
-	*factory
-	followOptions
-	watch bool
+// ShowOptions belong to commands that print one snapshot, or with --watch one after each change.
+type ShowOptions struct {
+	*Factory
+	FollowOptions
+	Watch bool
 }
 
-func (o *showOptions) addFlags(c *cobra.Command) {
-	c.Flags().BoolVarP(&o.watch, "watch", "w", false, "print again after each change; JSON takes one line each")
-	o.followOptions.addFlags(c)
+// AddFlags adds --watch and the flags of [FollowOptions].
+func (o *ShowOptions) AddFlags(c *cobra.Command) {
+	c.Flags().BoolVarP(&o.Watch, "watch", "w", false, "print again after each change; JSON takes one line each")
+	o.FollowOptions.AddFlags(c)
 }
 
-// show prints the document that build makes of a snapshot.
-func (o *showOptions) show(ctx context.Context, build func(*model.Snapshot) (*render.Document, error)) error {
-	if o.watch {
+// Show prints the document that build makes of a snapshot.
+func (o *ShowOptions) Show(ctx context.Context, build func(*model.Snapshot) (*render.Document, error)) error {
+	if o.Watch {
 		return o.showChanges(ctx, build)
 	}
-	s, err := o.cluster.snapshot(ctx)
+	s, err := o.Cluster.Snapshot(ctx)
 	if err != nil {
 		return err
 	}
@@ -64,48 +66,48 @@ func (o *showOptions) show(ctx context.Context, build func(*model.Snapshot) (*re
 	if err != nil {
 		return err
 	}
-	o.out.source(s)
-	return o.out.print(d)
+	o.Out.Source(s)
+	return o.Out.Print(d)
 }
 
 // showChanges prints a document after each change until the context ends.
-func (o *showOptions) showChanges(ctx context.Context, build func(*model.Snapshot) (*render.Document, error)) error {
-	cl, err := o.client(ctx, o.cluster, o.join)
+func (o *ShowOptions) showChanges(ctx context.Context, build func(*model.Snapshot) (*render.Document, error)) error {
+	cl, err := o.Client(ctx, o.Cluster, o.join)
 	if err != nil {
 		return err
 	}
 	for s, err := range cl.Watch(ctx) {
 		if err != nil {
-			o.out.message("no view: %v", err)
+			o.Out.Message("no view: %v", err)
 			continue
 		}
 		d, err := build(s)
 		if err != nil {
 			return err
 		}
-		if o.out.format.ForPeople() && o.env.StdoutTerminal {
-			if _, err := io.WriteString(o.env.Stdout, "\x1b[H\x1b[2J"); err != nil {
+		if o.Out.Format.ForPeople() && o.Env.StdoutTerminal {
+			if _, err := io.WriteString(o.Env.Stdout, "\x1b[H\x1b[2J"); err != nil {
 				return err
 			}
 		}
-		o.out.source(s)
-		if err := o.out.printNext(d, false); err != nil {
+		o.Out.Source(s)
+		if err := o.Out.PrintNext(d, false); err != nil {
 			return err
 		}
 	}
-	return endOfWatch(ctx)
+	return EndOfWatch(ctx)
 }
 
-// endOfWatch returns the error of a watch that ended: reaching its time limit is none.
-func endOfWatch(ctx context.Context) error {
+// EndOfWatch returns the error of a watch that ended: reaching its time limit is none.
+func EndOfWatch(ctx context.Context) error {
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		return nil
 	}
 	return ctx.Err()
 }
 
-// withLimit returns ctx with a timeout, unless limit is zero.
-func withLimit(ctx context.Context, limit time.Duration) (context.Context, context.CancelFunc) {
+// WithLimit returns ctx with a timeout, unless limit is zero.
+func WithLimit(ctx context.Context, limit time.Duration) (context.Context, context.CancelFunc) {
 	if limit <= 0 {
 		return context.WithCancel(ctx)
 	}

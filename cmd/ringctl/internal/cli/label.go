@@ -1,4 +1,4 @@
-package command
+package cli
 
 import (
 	"context"
@@ -13,10 +13,10 @@ import (
 // searchTimeout limits the time to find the label.
 const searchTimeout = 2 * time.Second
 
-// configWithLabel returns the configuration. If no label is given, it finds out whether the cluster has none or that of
+// ConfigWithLabel returns the configuration. If no label is given, it finds out whether the cluster has none or that of
 // tempod.
-func (c *connection) configWithLabel(ctx context.Context) (client.Config, error) {
-	cfg, err := c.config(ctx)
+func (c *Connection) ConfigWithLabel(ctx context.Context) (client.Config, error) {
+	cfg, err := c.Config(ctx)
 	if err != nil || c.isSet["label"] || cfg.Label != "" || len(cfg.HTTP)+len(cfg.Etcd) > 0 || cfg.Consul != "" {
 		return cfg, err
 	}

@@ -1,4 +1,4 @@
-package command
+package cli
 
 import (
 	"fmt"
@@ -13,35 +13,38 @@ import (
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
 )
 
-// printer writes documents to standard output and messages to standard error.
-type printer struct {
+// Printer writes documents to standard output and messages to standard error.
+type Printer struct {
 	env              Env
 	output, color    string
-	noHeaders, quiet bool
-	format           render.Format // parsed from output
-	said             []string      // by once
+	noHeaders, Quiet bool
+	Format           render.Format // parsed from output
+	said             []string      // by Once
 }
 
-func (p *printer) addFlags(f *pflag.FlagSet) {
+// AddFlags adds the flags that select the form of the output.
+func (p *Printer) AddFlags(f *pflag.FlagSet) {
 	f.StringVarP(&p.output, "output", "o", "table", "output `format`: table, wide, json, yaml, name, csv, jsonpath=…, go-template=…")
 	f.BoolVar(&p.noHeaders, "no-headers", false, "omit the header line of tables and CSV")
 	f.StringVar(&p.color, "color", "auto", "use colors: auto, always, never")
-	f.BoolVarP(&p.quiet, "quiet", "q", false, "print only errors to stderr")
+	f.BoolVarP(&p.Quiet, "quiet", "q", false, "print only errors to stderr")
 }
 
-func (p *printer) parseFlags() error {
+// ParseFlags checks these flags, and sets the format.
+func (p *Printer) ParseFlags() error {
 	var err error
-	if p.format, err = render.ParseFormat(p.output); err != nil {
-		return usageError("%w", err)
+	p.Format, err = render.ParseFormat(p.output)
+	if err != nil {
+		return UsageError("%w", err)
 	}
 	if !slices.Contains([]string{"auto", "always", "never"}, p.color) {
-		return usageError("invalid --color %q: use auto, always or never", p.color)
+		return UsageError("invalid --color %q: use auto, always or never", p.color)
 	}
 	return nil
 }
 
 // useColor decides by flag, then environment, then terminal.
-func (p *printer) useColor(terminal bool) bool {
+func (p *Printer) useColor(terminal bool) bool {
 	switch p.color {
 	case "always":
 		return true
@@ -57,25 +60,28 @@ func (p *printer) useColor(terminal bool) bool {
 	return terminal
 }
 
-func (p *printer) colorStdout() bool { return p.useColor(p.env.StdoutTerminal) }
-func (p *printer) colorStderr() bool { return p.useColor(p.env.StderrTerminal) }
+// ColorStdout reports whether standard output gets colors.
+func (p *Printer) ColorStdout() bool { return p.useColor(p.env.StdoutTerminal) }
 
-// width returns the width that the output to a stream must fit; 0 for a pipe or a file, and with -o wide.
-func (p *printer) width(terminal bool) int {
-	if !terminal || p.env.Width == nil || p.format.Wide() {
+// ColorStderr reports whether standard error gets colors.
+func (p *Printer) ColorStderr() bool { return p.useColor(p.env.StderrTerminal) }
+
+// Width returns the width that the output to a stream must fit; 0 for a pipe or a file, and with -o wide.
+func (p *Printer) Width(terminal bool) int {
+	if !terminal || p.env.Width == nil || p.Format.Wide() {
 		return 0
 	}
 	return p.env.Width()
 }
 
-// toStderr prints a line to standard error, wrapped in a terminal.
-func (p *printer) toStderr(line string) {
-	fmt.Fprintln(p.env.Stderr, render.Wrap(line, p.width(p.env.StderrTerminal)))
+// ToStderr prints a line to standard error, wrapped in a terminal.
+func (p *Printer) ToStderr(line string) {
+	fmt.Fprintln(p.env.Stderr, render.Wrap(line, p.Width(p.env.StderrTerminal)))
 }
 
-// message prints a line to standard error unless --quiet is set.
-func (p *printer) message(format string, args ...any) {
-	if p.quiet {
+// Message prints a line to standard error unless --quiet is set.
+func (p *Printer) Message(format string, args ...any) {
+	if p.Quiet {
 		return
 	}
 	for i, a := range args {
@@ -83,58 +89,58 @@ func (p *printer) message(format string, args ...any) {
 			args[i] = render.Clean(err.Error())
 		}
 	}
-	p.toStderr(fmt.Sprintf(p.asTyped(format), args...))
+	p.ToStderr(fmt.Sprintf(p.AsTyped(format), args...))
 }
 
-// asTyped names the plugin of kubectl in the commands that a text suggests. It is only for ringctl's own words, never
+// AsTyped names the plugin of kubectl in the commands that a text suggests. It is only for ringctl's own words, never
 // for data that a cluster has stored.
-func (p *printer) asTyped(text string) string {
+func (p *Printer) AsTyped(text string) string {
 	if !p.env.Plugin {
 		return text
 	}
 	return strings.ReplaceAll(text, "ringctl ", "kubectl ring ")
 }
 
-// once is message for a line that a watch or a wait would repeat.
-func (p *printer) once(format string, args ...any) {
+// Once is [Printer.Message] for a line that a watch or a wait would repeat.
+func (p *Printer) Once(format string, args ...any) {
 	text := render.Clean(fmt.Sprintf(format, args...))
 	if !slices.Contains(p.said, text) {
 		p.said = append(p.said, text)
-		p.message("%s", text)
+		p.Message("%s", text)
 	}
 }
 
-// notes prints lines that explain a table. Other formats have them as fields.
-func (p *printer) notes(lines ...string) {
-	for i := 0; p.format.ForPeople() && i < len(lines); i++ {
-		p.message("%s", lines[i])
+// Notes prints lines that explain a table. Other formats have them as fields.
+func (p *Printer) Notes(lines ...string) {
+	for i := 0; p.Format.ForPeople() && i < len(lines); i++ {
+		p.Message("%s", lines[i])
 	}
 }
 
-// print writes a document in the chosen format.
-func (p *printer) print(d *render.Document) error { return p.write(d, p.noHeaders, false) }
+// Print writes a document in the chosen format.
+func (p *Printer) Print(d *render.Document) error { return p.write(d, p.noHeaders, false) }
 
-// printNext writes one document of a sequence: JSON takes one line.
-func (p *printer) printNext(d *render.Document, noHeaders bool) error {
+// PrintNext writes one document of a sequence: JSON takes one line.
+func (p *Printer) PrintNext(d *render.Document, noHeaders bool) error {
 	return p.write(d, noHeaders || p.noHeaders, true)
 }
 
-func (p *printer) write(d *render.Document, noHeaders, sequence bool) error {
-	l := render.Layout{NoHeaders: noHeaders, Color: p.colorStdout(), Width: p.width(p.env.StdoutTerminal)}
-	err := p.format.Write(p.env.Stdout, d, l, sequence)
-	p.notes(d.Notes...)
+func (p *Printer) write(d *render.Document, noHeaders, sequence bool) error {
+	l := render.Layout{NoHeaders: noHeaders, Color: p.ColorStdout(), Width: p.Width(p.env.StdoutTerminal)}
+	err := p.Format.Write(p.env.Stdout, d, l, sequence)
+	p.Notes(d.Notes...)
 	if d.Table == nil {
 		return err
 	}
 	if dropped := d.Table.Dropped(l); len(dropped) > 0 {
-		p.notes(render.Paint(p.colorStderr(), render.Dim, "-o wide also shows "+strings.Join(dropped, ", ")))
+		p.Notes(render.Paint(p.ColorStderr(), render.Dim, "-o wide also shows "+strings.Join(dropped, ", ")))
 	}
 	return err
 }
 
-// source prints whose view is shown, its age, how it was obtained, and the heartbeat timeouts in use.
-func (p *printer) source(s *model.Snapshot) {
-	if !p.format.ForPeople() {
+// Source prints whose view is shown, its age, how it was obtained, and the heartbeat timeouts in use.
+func (p *Printer) Source(s *model.Snapshot) {
+	if !p.Format.ForPeople() {
 		return
 	}
 	line := "view of " + s.From
@@ -151,24 +157,24 @@ func (p *printer) source(s *model.Snapshot) {
 	if s.Note != "" {
 		line += "; " + s.Note
 	}
-	p.message("%s", render.Paint(p.colorStderr(), render.Dim, line))
-	p.notes(document.Caveats(s)...)
+	p.Message("%s", render.Paint(p.ColorStderr(), render.Dim, line))
+	p.Notes(document.Caveats(s)...)
 }
 
-// headlineText returns the headline for the top of a table. Other formats have it as a field, and a table without
+// HeadlineText returns the headline for the top of a table. Other formats have it as a field, and a table without
 // headers is read by a program.
-func (p *printer) headlineText(h *model.Headline) string {
-	if !p.format.ForPeople() || p.noHeaders {
+func (p *Printer) HeadlineText(h *model.Headline) string {
+	if !p.Format.ForPeople() || p.noHeaders {
 		return ""
 	}
-	return document.HeadlineText(h, p.colorStdout(), p.width(p.env.StdoutTerminal))
+	return document.HeadlineText(h, p.ColorStdout(), p.Width(p.env.StdoutTerminal))
 }
 
-// headline prints the headline before all notes, so that it is also the first line of a terminal.
-func (p *printer) headline(h *model.Headline) error {
-	_, err := io.WriteString(p.env.Stdout, p.headlineText(h))
-	if p.format.ForPeople() {
-		p.notes(h.Caveats()...)
+// Headline prints the headline before all notes, so that it is also the first line of a terminal.
+func (p *Printer) Headline(h *model.Headline) error {
+	_, err := io.WriteString(p.env.Stdout, p.HeadlineText(h))
+	if p.Format.ForPeople() {
+		p.Notes(h.Caveats()...)
 	}
 	return err
 }

@@ -1,4 +1,4 @@
-package command
+package cli
 
 import (
 	"errors"
@@ -10,8 +10,8 @@ import (
 	"github.com/ringctl/ringctl/internal/support/shell"
 )
 
-// findRing finds an instance ring by name, or returns an error that suggests one.
-func findRing(s *model.Snapshot, name string) (*model.Ring, error) {
+// FindRing finds an instance ring by name, or returns an error that suggests one.
+func FindRing(s *model.Snapshot, name string) (*model.Ring, error) {
 	name, _ = resolve.Ring(s, name)
 	if r, ok := s.Ring(name); ok {
 		return r, nil
@@ -25,18 +25,18 @@ func findRing(s *model.Snapshot, name string) (*model.Ring, error) {
 		e.Err, e.Hint = errors.New("this is an instance"), shell.Join("ringctl", "explain", "member", ids[0])
 		return nil, e
 	}
-	if names := ringNames(s); len(names) > 0 {
+	if names := RingNames(s); len(names) > 0 {
 		e.Hint = "existing rings: " + strings.Join(names, ", ")
-		return nil, suggest(e, name, names)
+		return nil, Suggest(e, name, names)
 	}
 	e.Hint = s.MissingRings()
 	return nil, e
 }
 
-// findPartitionRings returns the named partition ring, or all of them.
-func findPartitionRings(s *model.Snapshot, args []string) ([]*model.PartitionRing, error) {
+// FindPartitionRings returns the named partition ring, or all of them.
+func FindPartitionRings(s *model.Snapshot, args []string) ([]*model.PartitionRing, error) {
 	var out []*model.PartitionRing
-	name, _ := resolve.Ring(s, first(args))
+	name, _ := resolve.Ring(s, First(args))
 	for i := range s.PartitionRings {
 		if r := &s.PartitionRings[i]; len(args) == 0 || r.Name == name || r.Key == name {
 			out = append(out, r)
@@ -49,17 +49,18 @@ func findPartitionRings(s *model.Snapshot, args []string) ([]*model.PartitionRin
 		return nil, &model.Error{Code: model.CodeNotFound, Op: "partitions", Err: errors.New("this cluster has no partition ring")}
 	}
 	e := &model.Error{Code: model.CodeNotFound, Op: "partition ring " + args[0], Err: errors.New("not found")}
-	if names := partitionRingNames(s); len(names) > 0 {
+	if names := PartitionRingNames(s); len(names) > 0 {
 		e.Hint = "existing partition rings: " + strings.Join(names, ", ")
-		return nil, suggest(e, args[0], names)
+		return nil, Suggest(e, args[0], names)
 	}
 	return nil, e
 }
 
-func parsePartition(s string) (int32, error) {
+// ParsePartition reads the number of a partition.
+func ParsePartition(s string) (int32, error) {
 	id, err := strconv.ParseInt(s, 10, 32)
 	if err != nil || id < 0 {
-		return 0, usageError("invalid partition number %q", s)
+		return 0, UsageError("invalid partition number %q", s)
 	}
 	return int32(id), nil
 }

@@ -1,4 +1,4 @@
-package command
+package cli
 
 import (
 	"errors"
@@ -9,17 +9,20 @@ import (
 	"github.com/ringctl/ringctl/cmd/ringctl/settings"
 )
 
-func contextExists(file *settings.File, name string) error {
+// ContextExists returns an error that suggests other names if a context is not in the file.
+func ContextExists(file *settings.File, name string) error {
 	if _, ok := file.Contexts[name]; ok {
 		return nil
 	}
-	return suggest(&model.Error{Code: model.CodeNotFound, Op: "context " + name, Err: errors.New("not found"), Hint: "ringctl context list shows the contexts"}, name, file.Names())
+	e := &model.Error{Code: model.CodeNotFound, Op: "context " + name, Err: errors.New("not found"),
+		Hint: "ringctl context list shows the contexts"}
+	return Suggest(e, name, file.Names())
 }
 
-// updateContext copies the given flags to a context, and reports whether there are any.
-func (c *connection) updateContext(cmd *cobra.Command, x *settings.Context) bool {
+// UpdateContext copies the given flags to a context, and reports whether there are any.
+func (c *Connection) UpdateContext(cmd *cobra.Command, x *settings.Context) bool {
 	changed := false
-	where := func() { x.Seeds, x.HTTP, x.Kube, x.Etcd, x.Consul = c.seeds, c.http, c.kube, c.etcd, c.consul }
+	where := func() { x.Seeds, x.HTTP, x.Kube, x.Etcd, x.Consul = c.seeds, c.HTTP, c.Kube, c.Etcd, c.Consul }
 	for name, set := range map[string]func(){
 		"seeds": where, "http": where, "kube": where, "namespace": where, "etcd": where, "consul": where,
 		"kv-prefix":                func() { x.KVPrefixes = c.kvPrefixes },
@@ -30,19 +33,19 @@ func (c *connection) updateContext(cmd *cobra.Command, x *settings.Context) bool
 		"assume-ready":             func() { x.AssumeReady = c.assumeReady },
 		"lease-store":              func() { x.LeaseStore = c.leaseStore },
 		"kafka-config":             func() { x.KafkaConfig = c.kafkaConfig },
-		"kube-selector":            func() { x.KubeSelector = c.kubeSelector },
+		"kube-selector":            func() { x.KubeSelector = c.KubeSelector },
 		"label":                    func() { x.Label = c.label },
 		"product":                  func() { x.Product = c.product },
-		"timeout":                  func() { x.Timeout = settings.Duration(c.timeout) },
+		"timeout":                  func() { x.Timeout = settings.Duration(c.Timeout) },
 		"heartbeat-timeout":        func() { x.HeartbeatTimeout = settings.Duration(c.heartbeatTimeout) },
-		"tls":                      func() { x.TLS.Enabled = c.tls.Enabled },
-		"tls-ca":                   func() { x.TLS.CA = c.tls.CA },
-		"tls-cert":                 func() { x.TLS.Cert = c.tls.Cert },
-		"tls-key":                  func() { x.TLS.Key = c.tls.Key },
-		"tls-server-name":          func() { x.TLS.ServerName = c.tls.ServerName },
-		"tls-insecure-skip-verify": func() { x.TLS.Insecure = c.tls.Insecure },
-		"tls-cluster-secret":       func() { x.TLS.SecretFile = c.tls.SecretFile },
-		"tls-kube-secret":          func() { x.TLS.KubeSecret = c.tls.KubeSecret },
+		"tls":                      func() { x.TLS.Enabled = c.TLS.Enabled },
+		"tls-ca":                   func() { x.TLS.CA = c.TLS.CA },
+		"tls-cert":                 func() { x.TLS.Cert = c.TLS.Cert },
+		"tls-key":                  func() { x.TLS.Key = c.TLS.Key },
+		"tls-server-name":          func() { x.TLS.ServerName = c.TLS.ServerName },
+		"tls-insecure-skip-verify": func() { x.TLS.Insecure = c.TLS.Insecure },
+		"tls-cluster-secret":       func() { x.TLS.SecretFile = c.TLS.SecretFile },
+		"tls-kube-secret":          func() { x.TLS.KubeSecret = c.TLS.KubeSecret },
 	} {
 		if cmd.Flags().Changed(name) {
 			set()

@@ -1,4 +1,4 @@
-package command
+package cli
 
 import (
 	"path"
@@ -12,58 +12,62 @@ import (
 	"github.com/ringctl/ringctl/internal/ops/resolve"
 )
 
-// selector selects instances that meet all conditions.
-type selector struct {
+// Selector selects instances that meet all conditions.
+type Selector struct {
 	states, zones, match []string
-	olderThan            time.Duration
+	OlderThan            time.Duration
 }
 
-func (s *selector) addFlags(c *cobra.Command) {
+// AddFlags adds --state, --zone, --match and --older-than.
+func (s *Selector) AddFlags(c *cobra.Command) {
 	c.Flags().StringSliceVar(&s.states, "state", nil, "only instances in these `states`: ACTIVE, LEAVING, PENDING, JOINING, healthy, unhealthy, unknown, future")
 	c.Flags().StringSliceVar(&s.zones, "zone", nil, "only instances in these `zones`")
 	c.Flags().StringSliceVar(&s.match, "match", nil, "only instances whose id matches a shell `pattern`, like 'ingester-1*'")
-	c.Flags().Var(durationValue(&s.olderThan, 0), "older-than", "only instances whose last heartbeat is at least this old")
+	c.Flags().Var(DurationValue(&s.OlderThan, 0), "older-than", "only instances whose last heartbeat is at least this old")
 }
 
-func (s *selector) empty() bool {
-	return len(s.states) == 0 && len(s.zones) == 0 && len(s.match) == 0 && s.olderThan == 0
+// Empty reports whether no condition is given.
+func (s *Selector) Empty() bool {
+	return len(s.states) == 0 && len(s.zones) == 0 && len(s.match) == 0 && s.OlderThan == 0
 }
 
-// instanceStates are the values of --state: states that an instance reports, and judgements of its heartbeat.
-func instanceStates() []string {
+// InstanceStates are the values of --state: states that an instance reports, and judgements of its heartbeat.
+func InstanceStates() []string {
 	return []string{"ACTIVE", "LEAVING", "PENDING", "JOINING", "healthy", "unhealthy", "unknown", "future"}
 }
 
-func (s *selector) validate() error {
+// Validate checks the patterns and the states.
+func (s *Selector) Validate() error {
 	for _, m := range s.match {
 		if _, err := path.Match(m, ""); err != nil {
-			return usageError("invalid --match %q: %w", m, err)
+			return UsageError("invalid --match %q: %w", m, err)
 		}
 	}
 	for _, st := range s.states {
-		if !slices.ContainsFunc(instanceStates(), func(s string) bool { return strings.EqualFold(s, st) }) {
-			return usageError("invalid --state %q: use %s", st, strings.Join(instanceStates(), ", "))
+		if !slices.ContainsFunc(InstanceStates(), func(s string) bool { return strings.EqualFold(s, st) }) {
+			return UsageError("invalid --state %q: use %s", st, strings.Join(InstanceStates(), ", "))
 		}
 	}
 	return nil
 }
 
-// resolveNames corrects the spelling of zones, and warns about zones and patterns that fit no instance.
-func (s *selector) resolveNames(names namer, ring string) {
-	s.zones = names.zones(ring, s.zones)
-	ids := resolve.IDs(names.view, ring)
+// ResolveNames corrects the spelling of zones, and warns about zones and patterns that fit no instance.
+func (s *Selector) ResolveNames(names Namer, ring string) {
+	s.zones = names.Zones(ring, s.zones)
+	ids := resolve.IDs(names.View, ring)
 	for _, pattern := range s.match {
 		matches := func(id string) bool {
-			ok, _ := path.Match(pattern, id) // validate has checked it
+			ok, _ := path.Match(pattern, id) // Validate has checked it
 			return ok
 		}
 		if !slices.ContainsFunc(ids, matches) {
-			names.warnUnknown("instance for --match", pattern, ids)
+			names.WarnUnknown("instance for --match", pattern, ids)
 		}
 	}
 }
 
-func (s *selector) selects(i *model.Instance) bool {
+// Selects reports whether an instance meets all conditions.
+func (s *Selector) Selects(i *model.Instance) bool {
 	state := len(s.states) == 0 || slices.ContainsFunc(s.states, func(want string) bool {
 		return strings.EqualFold(want, i.State) || strings.EqualFold(want, string(i.Health))
 	})
@@ -72,5 +76,5 @@ func (s *selector) selects(i *model.Instance) bool {
 		return ok && err == nil
 	})
 	return state && name && (len(s.zones) == 0 || slices.Contains(s.zones, i.Zone)) &&
-		(s.olderThan == 0 || i.Heartbeat.IsZero() || time.Duration(i.HeartbeatAge) >= s.olderThan)
+		(s.OlderThan == 0 || i.Heartbeat.IsZero() || time.Duration(i.HeartbeatAge) >= s.OlderThan)
 }

@@ -1,4 +1,4 @@
-package command
+package cli
 
 import (
 	"strings"
@@ -7,18 +7,18 @@ import (
 	"github.com/ringctl/ringctl/internal/support/textfile"
 )
 
-// readToken returns the token in the file of --token-file; "" if no file is named.
-func readToken(path string) (string, error) {
+// ReadToken returns the token in the file of --token-file; "" if no file is named.
+func ReadToken(path string) (string, error) {
 	if path == "" {
 		return "", nil
 	}
 	text, err := textfile.Read(path)
 	if err != nil {
-		return "", usageError("read the token: %w", err)
+		return "", UsageError("read the token: %w", err)
 	}
 	token := strings.TrimSpace(string(text))
 	if token == "" || strings.ContainsFunc(token, unicode.IsControl) {
-		return "", usageError("read the token: %s must contain one line", path)
+		return "", UsageError("read the token: %s must contain one line", path)
 	}
 	return token, nil
 }

@@ -1,4 +1,4 @@
-package command
+package cli
 
 import (
 	"fmt"
@@ -10,13 +10,14 @@ import (
 	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
-// usageError reports a mistake on the command line.
-func usageError(format string, args ...any) error {
+// UsageError reports a mistake on the command line.
+func UsageError(format string, args ...any) error {
 	return &model.Error{Code: model.CodeUsage, Err: fmt.Errorf(format, args...)}
 }
 
-// matchUsage checks the number of arguments against the usage line: brackets mark optional arguments, dots repeated ones.
-func matchUsage(c *cobra.Command, args []string) error {
+// MatchUsage checks the number of arguments against the usage line: brackets mark optional arguments, dots repeated
+// ones.
+func MatchUsage(c *cobra.Command, args []string) error {
 	var names, required []string
 	repeated := false
 	for _, w := range strings.Fields(c.Use)[1:] {
@@ -41,15 +42,16 @@ func matchUsage(c *cobra.Command, args []string) error {
 	return e
 }
 
-func first(args []string) string {
+// First returns the first argument; "" if there is none.
+func First(args []string) string {
 	if len(args) == 0 {
 		return ""
 	}
 	return args[0]
 }
 
-// suggest replaces the hint of an error about an unknown name when similar names exist.
-func suggest(e *model.Error, name string, names []string) error {
+// Suggest replaces the hint of an error about an unknown name when similar names exist.
+func Suggest(e *model.Error, name string, names []string) error {
 	if near := humanize.Nearest(name, names); len(near) > 0 {
 		e.Hint = "did you mean " + strings.Join(near, ", ") + "?"
 	}

@@ -1,4 +1,4 @@
-package command
+package guard
 
 import (
 	"cmp"
@@ -13,14 +13,15 @@ import (
 
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
 	"github.com/ringctl/ringctl/internal/ops/guard"
 	"github.com/ringctl/ringctl/internal/ops/kube"
 	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
-func newGuardPreviewCommand(f *factory) *cobra.Command {
-	return withRules(&cobra.Command{
+func newGuardPreviewCommand(f *cli.Factory) *cobra.Command {
+	return cli.WithRules(&cobra.Command{
 		Use:   "preview [STATEFULSET[=REPLICAS]...]",
 		Short: "Show the order and the duration of an upgrade or a scale-down",
 		Long: `Show what the guard would do: the pods in order, their waits with the reasons, the total time, and the
@@ -34,10 +35,10 @@ The exit code is 1 if a pod would wait forever.`,
 		Example: "  ringctl --kube traces guard preview\n" +
 			"  ringctl --kube traces guard preview ingester-zone-a=1 ingester-zone-b=1 ingester-zone-c=1",
 		RunE: func(c *cobra.Command, args []string) error { return previewGuard(c.Context(), f, args) },
-	}, unused("from"))
+	}, cli.Unused("from"))
 }
 
-func previewGuard(ctx context.Context, f *factory, args []string) error {
+func previewGuard(ctx context.Context, f *cli.Factory, args []string) error {
 	changes := map[string]int{}
 	for _, arg := range args {
 		name, number, scales := strings.Cut(arg, "=")
@@ -45,7 +46,7 @@ func previewGuard(ctx context.Context, f *factory, args []string) error {
 		if !scales {
 			replicas = guard.Upgrade
 		} else if err != nil || replicas < 0 {
-			return usageError("invalid replicas in %q: use STATEFULSET=NUMBER", arg)
+			return cli.UsageError("invalid replicas in %q: use STATEFULSET=NUMBER", arg)
 		}
 		changes[name[strings.LastIndexByte(name, '/')+1:]] = replicas // also statefulset/NAME, as in kubectl
 	}
@@ -53,7 +54,7 @@ func previewGuard(ctx context.Context, f *factory, args []string) error {
 	if err != nil {
 		return err
 	}
-	views, _, err := f.cluster.views(ctx)
+	views, _, err := f.Cluster.Views(ctx)
 	if err != nil {
 		return err
 	}
@@ -62,20 +63,20 @@ func previewGuard(ctx context.Context, f *factory, args []string) error {
 		return err
 	}
 	for _, text := range p.Warnings {
-		f.out.message("warning: %s", text)
+		f.Out.Message("warning: %s", text)
 	}
-	switch err := f.out.print(guardPlanDocument(p)); {
+	switch err := f.Out.Print(guardPlanDocument(p)); {
 	case err != nil:
 		return err
 	case p.Waits != "":
 		return model.Fail(model.CodeNo, "", "", "the total time is unknown: %s", p.Waits)
 	case len(p.Turns) == 0:
-		f.out.message("the guard has no pod to stop")
+		f.Out.Message("the guard has no pod to stop")
 		return nil
 	}
-	f.out.message("%s in about %s, if each starts in %s like the current pods", model.Plural(len(p.Turns), "pod"),
+	f.Out.Message("%s in about %s, if each starts in %s like the current pods", model.Plural(len(p.Turns), "pod"),
 		humanize.Duration(p.Ends.Sub(p.At).Round(time.Second)), p.PodStart)
-	f.out.message("helm upgrade --wait needs --timeout %.0fm; with a shorter timeout, --rollback-on-failure or --atomic "+
+	f.Out.Message("helm upgrade --wait needs --timeout %.0fm; with a shorter timeout, --rollback-on-failure or --atomic "+
 		"may roll back before the change is complete\nto pause, run ringctl guard pause",
 		time.Duration(p.HelmTimeout).Minutes())
 	return nil
@@ -112,7 +113,7 @@ func guardPlanDocument(p *guard.Plan) *render.Document {
 	return d
 }
 
-func newGuardSwitchCommands(f *factory) []*cobra.Command {
+func newGuardSwitchCommands(f *cli.Factory) []*cobra.Command {
 	commands := []*cobra.Command{{
 		Use:   "pause",
 		Short: "Pause rollouts and scale-downs",
@@ -141,14 +142,14 @@ guard's Helm chart runs this check before helm uninstall.`,
 	}}
 	for _, c := range commands {
 		c.Example = "  ringctl --kube traces guard " + c.Use
-		withRules(c, unused(formatFlags), unused(quorumFlags), unused("from"))
+		cli.WithRules(c, cli.Unused(cli.FormatFlags), cli.Unused(cli.QuorumFlags), cli.Unused("from"))
 	}
 	return commands
 }
 
-func pauseGuard(ctx context.Context, f *factory, by, done string) error {
+func pauseGuard(ctx context.Context, f *cli.Factory, by, done string) error {
 	namespace, err := guardedNamespace(f)
-	if err = cmp.Or(err, f.checkWritable("guard")); err != nil {
+	if err = cmp.Or(err, f.CheckWritable("guard")); err != nil {
 		return err
 	}
 	if err := guard.Pause(ctx, namespace, by); err != nil {
@@ -157,11 +158,11 @@ func pauseGuard(ctx context.Context, f *factory, by, done string) error {
 	if g, _ := namespace.Guard(ctx); g != nil && (g.State == model.GuardOff || g.State == model.GuardGone) {
 		done = "warning: the guard is " + string(g.State) + ", so this takes effect only when the guard works again"
 	}
-	f.out.message("%s", done)
+	f.Out.Message("%s", done)
 	return nil
 }
 
-func checkGuardRemoval(ctx context.Context, f *factory) error {
+func checkGuardRemoval(ctx context.Context, f *cli.Factory) error {
 	namespace, err := guardedNamespace(f)
 	if err != nil {
 		return err
@@ -174,18 +175,18 @@ func checkGuardRemoval(ctx context.Context, f *factory) error {
 			"uninstall again; helm uninstall --no-hooks removes the guard anyway, and ingesters without a persistent volume "+
 			"can then lose the recent data that they have not uploaded", "the guard is still needed: %s", reason)
 	}
-	f.out.message("the guard can be uninstalled")
+	f.Out.Message("the guard can be uninstalled")
 	return nil
 }
 
 // guardedNamespace returns the namespace that is selected, or else that of this pod.
-func guardedNamespace(f *factory) (*kube.Cluster, error) {
-	platform, err := f.cluster.platform()
+func guardedNamespace(f *cli.Factory) (*kube.Cluster, error) {
+	platform, err := f.Cluster.Platform()
 	if cluster, ok := platform.(*kube.Cluster); ok || err != nil {
 		return cluster, err
 	}
-	if f.env.Getenv("KUBERNETES_SERVICE_HOST") == "" {
-		return nil, usageError("this command needs --kube with the guard's namespace")
+	if f.Env.Getenv("KUBERNETES_SERVICE_HOST") == "" {
+		return nil, cli.UsageError("this command needs --kube with the guard's namespace")
 	}
 	inside, err := openInside(f)
 	if err != nil {
@@ -195,11 +196,11 @@ func guardedNamespace(f *factory) (*kube.Cluster, error) {
 }
 
 // openInside selects the namespace of this pod.
-func openInside(f *factory) (*kube.Inside, error) {
-	server := net.JoinHostPort(f.env.Getenv("KUBERNETES_SERVICE_HOST"), f.env.Getenv("KUBERNETES_SERVICE_PORT"))
-	inside, err := kube.OpenInside(server, kube.ServiceAccount, f.cluster.kubeSelector)
+func openInside(f *cli.Factory) (*kube.Inside, error) {
+	server := net.JoinHostPort(f.Env.Getenv("KUBERNETES_SERVICE_HOST"), f.Env.Getenv("KUBERNETES_SERVICE_PORT"))
+	inside, err := kube.OpenInside(server, kube.ServiceAccount, f.Cluster.KubeSelector)
 	if err == nil {
-		f.cluster.inside = inside
+		f.Cluster.Inside = inside
 	}
 	return inside, err
 }

@@ -1,4 +1,6 @@
-package command
+// Package guard has the command that runs the guard in a pod, and its subcommands that preview and pause it. The guard
+// itself is in internal/ops/guard.
+package guard
 
 import (
 	"cmp"
@@ -12,6 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/cmd/ringctl/monitor"
 	"github.com/ringctl/ringctl/internal/ops/guard"
 )
@@ -24,13 +27,14 @@ var guardName = regexp.MustCompile(`^[a-z0-9][a-z0-9.-]{0,58}$`)
 
 // guardOptions are the flags of ringctl guard.
 type guardOptions struct {
-	*factory
+	*cli.Factory
 	guard.Config
 	listen, metrics, cert, key string
 }
 
-func newGuardCommand(f *factory) *cobra.Command {
-	o := guardOptions{factory: f}
+// NewCommand returns ringctl guard.
+func NewCommand(f *cli.Factory) *cobra.Command {
+	o := guardOptions{Factory: f}
 	c := &cobra.Command{
 		Use:   "guard",
 		Short: "Guard, preview and pause the stops of pods on Kubernetes",
@@ -63,36 +67,37 @@ your machine, with --kube.`,
 	flags.StringVar(&o.cert, "webhook-cert", "", "`file` with the certificate of the webhook")
 	flags.StringVar(&o.key, "webhook-key", "", "`file` with the key of the webhook")
 	flags.StringVar(&o.Name, "name", "ringctl-guard", "`name` in leases and events, the same for all replicas")
-	flags.Var(durationValue(&o.ForgetAfter, 0), "forget-after",
+	flags.Var(cli.DurationValue(&o.ForgetAfter, 0), "forget-after",
 		"forget an instance that is dead for this long and whose pod is gone for good (default: never)")
 	flags.IntVar(&o.ForgetMax, "forget-max", 3, "forget nothing while more instances than this are dead")
-	addStrictFlag(c, &o.Strict)
+	cli.AddStrictFlag(c, &o.Strict)
 	c.AddCommand(append(newGuardSwitchCommands(f), newGuardPreviewCommand(f))...)
-	return withRules(c, own(unused(formatFlags)), own(unused("from http kube namespace context tls-kube-secret")),
-		requires("forget-max", "forget-after"))
+	return cli.WithRules(c, cli.Own(cli.Unused(cli.FormatFlags)),
+		cli.Own(cli.Unused("from http kube namespace context tls-kube-secret")),
+		cli.Requires("forget-max", "forget-after"))
 }
 
 func (o *guardOptions) check() error {
 	for i, mode := range []guard.Mode{o.Deletions, o.Rollouts, o.ScaleDowns, o.Flushes} {
 		flag := []string{"--deletions", "--rollouts", "--scale-downs", "--flushes"}[i]
 		if mode != guard.Ignoring && mode != guard.Reporting && mode != guard.Enforcing {
-			return usageError("invalid %s %q: use ignore, report or enforce", flag, mode)
+			return cli.UsageError("invalid %s %q: use ignore, report or enforce", flag, mode)
 		}
 		if mode == guard.Enforcing && !o.Enforce {
-			return usageError("%s=enforce needs --enforce, because the guard takes no leases without it", flag)
+			return cli.UsageError("%s=enforce needs --enforce, because the guard takes no leases without it", flag)
 		}
 	}
 	switch {
 	case o.cert == "" || o.key == "":
-		return usageError("--webhook-cert and --webhook-key are required")
+		return cli.UsageError("--webhook-cert and --webhook-key are required")
 	case !guardName.MatchString(o.Name):
-		return usageError("invalid --name %q: use up to 59 lowercase letters, digits, dots and hyphens", o.Name)
+		return cli.UsageError("invalid --name %q: use up to 59 lowercase letters, digits, dots and hyphens", o.Name)
 	case o.ForgetMax < 1:
-		return usageError("invalid --forget-max %d: use a number of instances, at least 1", o.ForgetMax)
-	case o.cluster.kube != "" || len(o.cluster.http) > 0 || o.cluster.contextName != "":
-		return usageError("the guard covers the namespace of its pod: unset RINGCTL_KUBE, RINGCTL_HTTP and the context")
-	case o.env.Getenv("KUBERNETES_SERVICE_HOST") == "":
-		return usageError("the guard runs only in a pod; the Helm chart deploy/helm/ringctl installs it")
+		return cli.UsageError("invalid --forget-max %d: use a number of instances, at least 1", o.ForgetMax)
+	case o.Cluster.Kube != "" || len(o.Cluster.HTTP) > 0 || o.Cluster.ContextName != "":
+		return cli.UsageError("the guard covers the namespace of its pod: unset RINGCTL_KUBE, RINGCTL_HTTP and the context")
+	case o.Env.Getenv("KUBERNETES_SERVICE_HOST") == "":
+		return cli.UsageError("the guard runs only in a pod; the Helm chart deploy/helm/ringctl installs it")
 	}
 	return nil
 }
@@ -105,17 +110,17 @@ func (o *guardOptions) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	inside, err := openInside(o.factory)
+	inside, err := openInside(o.Factory)
 	if err != nil {
 		return err
 	}
-	o.cluster.timeout = cmp.Or(o.cluster.timeout, guardTimeout)
-	if _, err := o.cluster.config(ctx); err != nil { // wrong flags must not look like a cluster that is down
+	o.Cluster.Timeout = cmp.Or(o.Cluster.Timeout, guardTimeout)
+	if _, err := o.Cluster.Config(ctx); err != nil { // wrong flags must not look like a cluster that is down
 		return err
 	}
-	o.Kubernetes, o.Connect = inside, o.cluster.client
-	o.RingsInStore = len(o.cluster.etcd) > 0 || o.cluster.consul != ""
-	o.Log = slog.New(slog.NewJSONHandler(o.env.Stdout, nil))
+	o.Kubernetes, o.Connect = inside, o.Cluster.Client
+	o.RingsInStore = len(o.Cluster.Etcd) > 0 || o.Cluster.Consul != ""
+	o.Log = slog.New(slog.NewJSONHandler(o.Env.Stdout, nil))
 
 	webhook, err := tls.Listen("tcp", o.listen, serverTLS)
 	if err != nil {

@@ -1,4 +1,5 @@
-package command
+// Package history has the commands that record the history of rings in a file, and read that file.
+package history
 
 import (
 	"context"
@@ -14,10 +15,12 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/internal/ops/history"
 )
 
-func newHistoryCommand(f *factory) *cobra.Command {
+// NewCommand returns ringctl history.
+func NewCommand(f *cli.Factory) *cobra.Command {
 	c := &cobra.Command{
 		Use: "history", Short: "Record ring history to a file, list its events, replay it",
 		Example: "  ringctl history record rings.history\n  ringctl history show rings.history --since 2h\n  ringctl history replay rings.history",
@@ -29,13 +32,13 @@ func newHistoryCommand(f *factory) *cobra.Command {
 
 // recordOptions are the flags of ringctl history record.
 type recordOptions struct {
-	*factory
-	followOptions
+	*cli.Factory
+	cli.FollowOptions
 	limit time.Duration
 }
 
-func newRecordCommand(f *factory) *cobra.Command {
-	o := recordOptions{factory: f}
+func newRecordCommand(f *cli.Factory) *cobra.Command {
+	o := recordOptions{Factory: f}
 	c := &cobra.Command{
 		Use:   "record FILE",
 		Short: "Record ring history to a file",
@@ -44,15 +47,15 @@ written once. docs/formats/history.md describes the format.`,
 		Example: "  ringctl history record rings.history\n  ringctl history record rings.history --observe --interval 30s --for 24h",
 		RunE:    func(c *cobra.Command, args []string) error { return o.run(c.Context(), args[0]) },
 	}
-	c.Flags().Var(durationValue(&o.limit, 0), "for", "stop after this time (default: run until interrupted)")
-	o.addFlags(c)
-	return withRules(c, unused(formatFlags), unused("from kafka-config"))
+	c.Flags().Var(cli.DurationValue(&o.limit, 0), "for", "stop after this time (default: run until interrupted)")
+	o.AddFlags(c)
+	return cli.WithRules(c, cli.Unused(cli.FormatFlags), cli.Unused("from kafka-config"))
 }
 
 func (o *recordOptions) run(ctx context.Context, path string) (err error) {
-	ctx, cancel := withLimit(ctx, o.limit)
+	ctx, cancel := cli.WithLimit(ctx, o.limit)
 	defer cancel()
-	cl, err := o.client(ctx, o.cluster, !o.observe)
+	cl, err := o.Client(ctx, o.Cluster, !o.Observe)
 	if err != nil {
 		return err
 	}
@@ -64,18 +67,18 @@ func (o *recordOptions) run(ctx context.Context, path string) (err error) {
 	w, n := history.NewWriter(file), 0
 	for s, viewErr := range cl.Watch(ctx) {
 		if viewErr != nil {
-			o.out.message("no view: %v", viewErr)
+			o.Out.Message("no view: %v", viewErr)
 			continue
 		}
 		if n == 0 {
-			o.out.source(s)
+			o.Out.Source(s)
 		}
 		if err := w.Add(s); err != nil {
 			return err
 		}
 		n++
 	}
-	o.out.message("recorded %s in %s", model.Plural(n, "snapshot"), path)
+	o.Out.Message("recorded %s in %s", model.Plural(n, "snapshot"), path)
 	if n == 0 {
 		return &model.Error{Code: model.CodeNoView, Op: "record", Err: errors.New("no member could be reached")}
 	}
@@ -83,8 +86,10 @@ func (o *recordOptions) run(ctx context.Context, path string) (err error) {
 }
 
 // openHistory reads a history file with the ring settings of the context and flags.
-func openHistory(ctx context.Context, f *factory, path string) (iter.Seq2[*model.Snapshot, error], io.Closer, error) {
-	cfg, err := f.cluster.config(ctx)
+func openHistory(
+	ctx context.Context, f *cli.Factory, path string,
+) (iter.Seq2[*model.Snapshot, error], io.Closer, error) {
+	cfg, err := f.Cluster.Config(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -98,42 +103,42 @@ func openHistory(ctx context.Context, f *factory, path string) (iter.Seq2[*model
 
 // replayOptions are the flags of ringctl history replay.
 type replayOptions struct {
-	*factory
+	*cli.Factory
 	at        string
 	hasFormat bool // the dashboard would ignore it
 }
 
-func newReplayCommand(f *factory) *cobra.Command {
-	o := replayOptions{factory: f}
+func newReplayCommand(f *cli.Factory) *cobra.Command {
+	o := replayOptions{Factory: f}
 	c := &cobra.Command{
 		Use:   "replay FILE",
 		Short: "Open recorded history in the dashboard, or print one moment",
-		Long: `Open the dashboard on recorded history; [ and ] step through time. With --at or -o, or without a terminal, print
-the status of the rings at that time, or at the end.`,
+		Long: `Open the dashboard on recorded history; [ and ] step through time. With --at or -o, or without a
+terminal, print the status of the rings at that time, or at the end.`,
 		Example: "  ringctl history replay rings.history\n  ringctl history replay rings.history --at 2026-05-01T12:00:00Z -o wide",
 		RunE: func(c *cobra.Command, args []string) error {
-			o.hasFormat = firstGiven(c, formatFlags) != ""
+			o.hasFormat = cli.FirstGiven(c, cli.FormatFlags) != ""
 			return o.run(c.Context(), args[0])
 		},
 	}
 	c.Flags().StringVar(&o.at, "at", "", "the `time` to show: RFC 3339, or an age like 2h")
-	return withRules(c, unused(reachFlags))
+	return cli.WithRules(c, cli.Unused(cli.ReachFlags))
 }
 
 func (o *replayOptions) run(ctx context.Context, path string) error {
-	at, err := parseTime("at", o.at, o.env.Now())
+	at, err := cli.ParseTime("at", o.at, o.Env.Now())
 	if err != nil {
 		return err
 	}
-	snapshots, file, err := openHistory(ctx, o.factory, path)
+	snapshots, file, err := openHistory(ctx, o.Factory, path)
 	if err != nil {
 		return err
 	}
 	defer file.Close() //nolint:errcheck // only read
-	if o.at == "" && !o.hasFormat && o.env.Top != nil && o.env.StdoutTerminal && o.env.StdinTerminal {
-		t := o.dashboard()
+	if o.at == "" && !o.hasFormat && o.Env.Top != nil && o.Env.StdoutTerminal && o.Env.StdinTerminal {
+		t := o.Dashboard()
 		t.Recording, t.Name = snapshots, filepath.Base(path)
-		return o.env.Top(ctx, t)
+		return o.Env.Top(ctx, t)
 	}
 	var last *model.Snapshot
 	for s, err := range snapshots {
@@ -148,19 +153,19 @@ func (o *replayOptions) run(ctx context.Context, path string) error {
 	if last == nil {
 		return &model.Error{Code: model.CodeNotFound, Op: "replay " + path, Err: errors.New("no snapshot at or before that time")}
 	}
-	o.out.source(last)
-	return o.out.print(document.Status(last))
+	o.Out.Source(last)
+	return o.Out.Print(document.Status(last))
 }
 
 // eventsOptions are the flags of ringctl history show.
 type eventsOptions struct {
-	*factory
+	*cli.Factory
 	since, until string
 	problems     bool
 }
 
-func newEventsCommand(f *factory) *cobra.Command {
-	o := eventsOptions{factory: f}
+func newEventsCommand(f *cli.Factory) *cobra.Command {
+	o := eventsOptions{Factory: f}
 	c := &cobra.Command{
 		Use:   "show FILE",
 		Short: "List the events in recorded history",
@@ -172,22 +177,22 @@ that returned after its removal, without having registered again, is reported as
 	c.Flags().StringVar(&o.since, "since", "", "only events since this `time`: RFC 3339, or an age like 2h")
 	c.Flags().StringVar(&o.until, "until", "", "only events until this `time`: RFC 3339, or an age like 2h")
 	c.Flags().BoolVar(&o.problems, "problems", false, "only events that indicate a problem")
-	return withRules(c, unused(reachFlags))
+	return cli.WithRules(c, cli.Unused(cli.ReachFlags))
 }
 
 func (o *eventsOptions) run(ctx context.Context, path string) error {
-	since, err := parseTime("since", o.since, o.env.Now())
+	since, err := cli.ParseTime("since", o.since, o.Env.Now())
 	if err != nil {
 		return err
 	}
-	until, err := parseTime("until", o.until, o.env.Now())
+	until, err := cli.ParseTime("until", o.until, o.Env.Now())
 	if err != nil {
 		return err
 	}
 	if !until.IsZero() && since.After(until) {
-		return usageError("--since is after --until, so no event can match")
+		return cli.UsageError("--since is after --until, so no event can match")
 	}
-	snapshots, file, err := openHistory(ctx, o.factory, path)
+	snapshots, file, err := openHistory(ctx, o.Factory, path)
 	if err != nil {
 		return err
 	}
@@ -204,5 +209,5 @@ func (o *eventsOptions) run(ctx context.Context, path string) error {
 			}
 		}
 	}
-	return o.out.print(document.Events(found))
+	return o.Out.Print(document.Events(found))
 }

@@ -1,4 +1,4 @@
-package command
+package show
 
 import (
 	"context"
@@ -8,15 +8,16 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 )
 
 // generatorsOptions are the flags of ringctl generators.
 type generatorsOptions struct {
-	*factory
+	*cli.Factory
 }
 
-func newGeneratorsCommand(f *factory) *cobra.Command {
-	o := generatorsOptions{factory: f}
+func newGeneratorsCommand(f *cli.Factory) *cobra.Command {
+	o := generatorsOptions{Factory: f}
 	c := &cobra.Command{
 		Use:   "generators",
 		Short: "List the series, spans and dropped spans of metrics-generators by tenant",
@@ -28,11 +29,11 @@ ringctl finds generators and distributors in their rings and reads the metrics o
 		Example: "  ringctl generators\n  ringctl generators --http http://metrics-generator-0:3200,http://distributor-0:3200\n  ringctl members metrics-generator",
 		RunE:    func(c *cobra.Command, _ []string) error { return o.run(c.Context()) },
 	}
-	return withRules(c, unused(quorumFlags+" kafka-config"))
+	return cli.WithRules(c, cli.Unused(cli.QuorumFlags+" kafka-config"))
 }
 
 func (o *generatorsOptions) run(ctx context.Context) error {
-	cl, urls, err := o.cluster.servers(ctx, "metrics-generator", "distributor")
+	cl, urls, err := o.Cluster.Servers(ctx, "metrics-generator", "distributor")
 	if err != nil {
 		return err
 	}
@@ -40,7 +41,7 @@ func (o *generatorsOptions) run(ctx context.Context) error {
 	if unreached == nil && len(tenants) == 0 {
 		return &model.Error{Code: model.CodeNo, Err: errors.New("no process has generated metrics"), Hint: "start tempod with the target metrics-generator"}
 	}
-	if err := o.out.print(document.Generators(tenants)); err != nil {
+	if err := o.Out.Print(document.Generators(tenants)); err != nil {
 		return err
 	}
 	return unreached

@@ -1,4 +1,4 @@
-package command
+package show
 
 import (
 	"cmp"
@@ -14,20 +14,21 @@ import (
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
 )
 
 // lookupOptions are the flags of ringctl lookup.
 type lookupOptions struct {
-	showOptions
+	cli.ShowOptions
 	tenant, key, ring string
 	shardSize         *int // nil unless it is given
 	find              bool
 	tokenFile         string
 }
 
-func newLookupCommand(f *factory) *cobra.Command {
-	o := lookupOptions{showOptions: showOptions{factory: f}}
+func newLookupCommand(f *cli.Factory) *cobra.Command {
+	o := lookupOptions{ShowOptions: cli.ShowOptions{Factory: f}}
 	c := &cobra.Command{
 		Use:   "lookup [TRACE_ID]",
 		Short: "Show the partition and replicas that a trace is written to",
@@ -43,7 +44,8 @@ their pods or --http-port. With --http, it queries the given URLs instead. Spans
 listed.`,
 		Example: "  ringctl lookup 2f3e0cee77ae5dc9c17ade3689eb2e54\n  ringctl lookup 2f3e0cee77ae5dc9c17ade3689eb2e54 --tenant team-a --shard-size 3\n  ringctl lookup --key 0xdeadbeef -o json\n  ringctl --kube tracing lookup 2f3e0cee77ae5dc9c17ade3689eb2e54 --find",
 		RunE: func(c *cobra.Command, args []string) (err error) {
-			if o.shardSize, err = givenShardSize(c); err != nil {
+			o.shardSize, err = cli.GivenShardSize(c)
+			if err != nil {
 				return err
 			}
 			return o.run(c.Context(), args)
@@ -52,12 +54,12 @@ listed.`,
 	c.Flags().StringVar(&o.tenant, "tenant", model.DefaultTenant, "the trace's `tenant`")
 	c.Flags().StringVar(&o.key, "key", "", "look up this 32-bit `number` instead of a trace id")
 	c.Flags().StringVar(&o.ring, "ring", "", "only in this `ring`")
-	addShardSizeFlag(c)
+	cli.AddShardSizeFlag(c)
 	c.Flags().BoolVar(&o.find, "find", false, "list the tempod instances that store recent spans of the trace")
 	c.Flags().StringVar(&o.tokenFile, "token-file", "", "with --find: `file` with the tenant's token, if the cluster has tokens")
-	_ = c.RegisterFlagCompletionFunc("ring", f.completeAnyRing)
-	return withRules(c, requires("token-file", "find"), unusedWith("ring shard-size", "find"),
-		unusedWith(quorumFlags, "find"), unused("kafka-config"))
+	_ = c.RegisterFlagCompletionFunc("ring", f.CompleteAnyRing)
+	return cli.WithRules(c, cli.Requires("token-file", "find"), cli.UnusedWith("ring shard-size", "find"),
+		cli.UnusedWith(cli.QuorumFlags, "find"), cli.Unused("kafka-config"))
 }
 
 func (o *lookupOptions) run(ctx context.Context, args []string) error {
@@ -67,21 +69,22 @@ func (o *lookupOptions) run(ctx context.Context, args []string) error {
 	}
 	if o.find {
 		if len(args) == 0 {
-			return usageError("--find needs a trace id")
+			return cli.UsageError("--find needs a trace id")
 		}
 		return o.findTrace(ctx, args[0])
 	}
 	problem := ""
-	err = o.show(ctx, func(s *model.Snapshot) (*render.Document, error) {
+	err = o.Show(ctx, func(s *model.Snapshot) (*render.Document, error) {
 		size, _ := s.ResolveShardSize(o.tenant, o.shardSize) // unknown: the whole ring
-		ring := o.namesIn(s).ring(o.ring)
+		ring := o.NamesIn(s).Ring(o.ring)
 		places, err := s.Lookup(model.LookupRequest{Key: token, Ring: ring, Tenant: o.tenant, ShardSize: size})
 		if err != nil {
 			return nil, err
 		}
 		for _, p := range places {
 			if len(p.Earlier) > 0 {
-				o.out.message("%s: partitions changed recently, so an older trace may be in %s", p.Ring, strings.Trim(fmt.Sprint(p.Earlier), "[]"))
+				o.Out.Message("%s: partitions changed recently, so an older trace may be in %s", p.Ring,
+					strings.Trim(fmt.Sprint(p.Earlier), "[]"))
 			}
 			if !p.WriteOK || !p.ReadOK {
 				problem = p.Ring + ": " + cmp.Or(p.WriteError, p.ReadError)
@@ -97,11 +100,11 @@ func (o *lookupOptions) run(ctx context.Context, args []string) error {
 
 // findTrace lists where a trace is now.
 func (o *lookupOptions) findTrace(ctx context.Context, id string) error {
-	cl, urls, err := o.cluster.servers(ctx, "ingester", "live-store")
+	cl, urls, err := o.Cluster.Servers(ctx, "ingester", "live-store")
 	if err != nil {
 		return err
 	}
-	token, err := readToken(o.tokenFile)
+	token, err := cli.ReadToken(o.tokenFile)
 	if err != nil {
 		return err
 	}
@@ -109,14 +112,14 @@ func (o *lookupOptions) findTrace(ctx context.Context, id string) error {
 	var some *client.UnreachableError
 	if errors.As(err, &some) {
 		for _, n := range some.Names() {
-			o.out.message("%s did not answer: %v", n, some.Nodes[n])
+			o.Out.Message("%s did not answer: %v", n, some.Nodes[n])
 		}
 		if len(some.Nodes) == len(urls) {
 			return &model.Error{Code: model.CodeNoView, Op: "find trace " + id, Err: errors.New("no instance answered")}
 		}
 	}
 	copies = slices.DeleteFunc(copies, func(c client.TraceCopy) bool { return c.Spans == 0 })
-	if err := o.out.print(document.TraceCopies(copies)); err != nil {
+	if err := o.Out.Print(document.TraceCopies(copies)); err != nil {
 		return err
 	}
 	if len(copies) == 0 {
@@ -129,15 +132,15 @@ func (o *lookupOptions) findTrace(ctx context.Context, id string) error {
 func (o *lookupOptions) token(args []string) (uint32, error) {
 	switch {
 	case len(args) == 1 && o.key != "":
-		return 0, usageError("pass either a trace id or --key")
+		return 0, cli.UsageError("pass either a trace id or --key")
 	case len(args) == 1:
 		return model.TraceToken(o.tenant, args[0])
 	case o.key == "":
-		return 0, usageError("missing trace id (or --key)")
+		return 0, cli.UsageError("missing trace id (or --key)")
 	}
 	n, err := strconv.ParseUint(o.key, 0, 32)
 	if err != nil {
-		return 0, usageError("invalid --key %q: use a 32-bit number", o.key)
+		return 0, cli.UsageError("invalid --key %q: use a 32-bit number", o.key)
 	}
 	return uint32(n), nil
 }

@@ -1,4 +1,4 @@
-package command
+package show
 
 import (
 	"context"
@@ -8,15 +8,16 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
 	"github.com/ringctl/ringctl/internal/judge/load"
 )
 
 // membersOptions are the flags of ringctl members.
 type membersOptions struct {
-	showOptions
-	selector
-	loadOptions
+	cli.ShowOptions
+	cli.Selector
+	cli.LoadOptions
 	withLoad bool
 	sortBy   string
 	gossip   bool
@@ -27,8 +28,8 @@ type membersOptions struct {
 	shardSize *int
 }
 
-func newMembersCommand(f *factory) *cobra.Command {
-	o := membersOptions{showOptions: showOptions{factory: f}}
+func newMembersCommand(f *cli.Factory) *cobra.Command {
+	o := membersOptions{ShowOptions: cli.ShowOptions{Factory: f}}
 	c := &cobra.Command{
 		Use:   "members [RING]",
 		Short: "List the instances of a ring: state, health, heartbeat age, zone, ownership",
@@ -51,53 +52,54 @@ its nearest limit. To see which tenants cause the load, run ringctl tenants --in
 		Example: "  ringctl members ingester\n  ringctl members --state unhealthy --older-than 15m\n  ringctl members ingester --zone zone-a --sort age -o wide\n" +
 			"  ringctl members ingester --load\n" +
 			"  ringctl members ingester --tokens\n  ringctl members ingester --ring-map\n  ringctl members ingester --tenant team-a\n  ringctl members --gossip",
-		ValidArgsFunction: f.completeRings,
+		ValidArgsFunction: f.CompleteRings,
 		RunE: func(c *cobra.Command, args []string) (err error) {
-			if o.shardSize, err = givenShardSize(c); err != nil {
+			o.shardSize, err = cli.GivenShardSize(c)
+			if err != nil {
 				return err
 			}
 			return o.run(c.Context(), args)
 		},
 	}
-	o.selector.addFlags(c)
+	o.Selector.AddFlags(c)
 	c.Flags().StringVar(&o.sortBy, "sort", "id", "sort by id, age, zone, state, ownership, tokens or load")
 	c.Flags().BoolVar(&o.withLoad, "load", false, "measure the load and the nearest limit of each instance")
-	o.addWindowFlag(c, false)
+	o.AddWindowFlag(c, false)
 	c.Flags().BoolVar(&o.gossip, "gossip", false, "list the nodes of the gossip cluster")
 	c.Flags().BoolVar(&o.tokens, "tokens", false, "show how keys are distributed; JSON, YAML and CSV include every token")
 	c.Flags().BoolVar(&o.ringMap, "ring-map", false, "draw the key space, one line per zone")
 	c.Flags().StringVar(&o.tenant, "tenant", "", "only the instances in the shard of this `tenant`")
-	addShardSizeFlag(c)
-	o.showOptions.addFlags(c)
+	cli.AddShardSizeFlag(c)
+	o.ShowOptions.AddFlags(c)
 	c.MarkFlagsMutuallyExclusive("gossip", "tokens", "ring-map")
-	return withRules(c,
-		requires("join observe interval", "watch"),
-		requires("advertise", "join"),
-		unusedWith(filterFlags+" tenant load", "gossip tokens ring-map"),
-		requires("window", "load"),
-		requires("shard-size", "tenant"),
-		unusedWith(quorumFlags+" heartbeat-timeout", "gossip"),
-		unused("kafka-config"))
+	return cli.WithRules(c,
+		cli.Requires("join observe interval", "watch"),
+		cli.Requires("advertise", "join"),
+		cli.UnusedWith(cli.FilterFlags+" tenant load", "gossip tokens ring-map"),
+		cli.Requires("window", "load"),
+		cli.Requires("shard-size", "tenant"),
+		cli.UnusedWith(cli.QuorumFlags+" heartbeat-timeout", "gossip"),
+		cli.Unused("kafka-config"))
 }
 
 func (o *membersOptions) run(ctx context.Context, args []string) error {
-	if err := o.validate(); err != nil {
+	if err := o.Validate(); err != nil {
 		return err
 	}
 	if o.gossip && len(args) > 0 {
-		return usageError("--gossip lists nodes and takes no ring")
+		return cli.UsageError("--gossip lists nodes and takes no ring")
 	}
-	o.cluster.showsLoad = o.withLoad || o.sortBy == "load"
-	return o.show(ctx, func(s *model.Snapshot) (*render.Document, error) {
+	o.Cluster.ShowsLoad = o.withLoad || o.sortBy == "load"
+	return o.Show(ctx, func(s *model.Snapshot) (*render.Document, error) {
 		if o.gossip {
 			return document.GossipMembers(s), nil
 		}
 		if o.tokens || o.ringMap {
-			r, err := o.namesIn(s).optionalRing(mainRing, first(args))
+			r, err := o.NamesIn(s).OptionalRing(cli.MainRing, cli.First(args))
 			if err != nil {
 				return nil, err
 			}
-			d := document.Tokens(s, r, !o.out.format.ForPeople() || o.out.format.Wide())
+			d := document.Tokens(s, r, !o.Out.Format.ForPeople() || o.Out.Format.Wide())
 			if o.ringMap {
 				d.Text = document.DrawRing(r, 72) + "\n"
 			}
@@ -114,8 +116,8 @@ func (o *membersOptions) list(ctx context.Context, s *model.Snapshot, args []str
 		return nil, err
 	}
 	var measured *load.Report
-	if o.cluster.showsLoad {
-		if measured, err = o.measure(ctx, o.factory, s, (*load.Meter).Measure); err != nil {
+	if o.Cluster.ShowsLoad {
+		if measured, err = o.Measure(ctx, o.Factory, s, (*load.Meter).Measure); err != nil {
 			return nil, err
 		}
 		for i := range items {
@@ -126,10 +128,10 @@ func (o *membersOptions) list(ctx context.Context, s *model.Snapshot, args []str
 	if err != nil {
 		return nil, err
 	}
-	if o.cluster.showsLoad {
+	if o.Cluster.ShowsLoad {
 		document.AddLoad(d, measured)
 	}
-	if !o.out.format.ForPeople() || o.out.format.Wide() { // it visits every token range
+	if !o.Out.Format.ForPeople() || o.Out.Format.Wide() { // it visits every token range
 		document.AddReplication(d, s)
 	}
 	for _, r := range s.Rings {
@@ -138,7 +140,7 @@ func (o *membersOptions) list(ctx context.Context, s *model.Snapshot, args []str
 		}
 	}
 	ringName := "" // all rings, also one to which no replica has returned
-	if r, ok := s.Ring(first(args)); ok {
+	if r, ok := s.Ring(cli.First(args)); ok {
 		ringName = r.Name
 	}
 	d.Notes = append(d.Notes, s.AbsentLines(ringName)...)
@@ -149,13 +151,13 @@ func (o *membersOptions) list(ctx context.Context, s *model.Snapshot, args []str
 func (o *membersOptions) instances(s *model.Snapshot, args []string) ([]document.Member, error) {
 	rings := s.Rings
 	if len(args) > 0 {
-		r, err := findRing(s, args[0])
+		r, err := cli.FindRing(s, args[0])
 		if err != nil {
 			return nil, err
 		}
 		rings = []model.Ring{*r}
 	}
-	o.resolveNames(o.namesIn(s), o.namesIn(s).ring(first(args)))
+	o.ResolveNames(o.NamesIn(s), o.NamesIn(s).Ring(cli.First(args)))
 	items := []document.Member{}
 	for i := range rings {
 		var shard []string
@@ -166,11 +168,11 @@ func (o *membersOptions) instances(s *model.Snapshot, args []string) ([]document
 			}
 			var sharded bool
 			if shard, sharded = s.Shard(&rings[i], o.tenant, size); !sharded && len(args) > 0 {
-				return nil, usageError("tenants have no shards in ring %s", rings[i].Name)
+				return nil, cli.UsageError("tenants have no shards in ring %s", rings[i].Name)
 			}
 		}
 		for _, in := range rings[i].Instances {
-			if o.selects(&in) && (o.tenant == "" || slices.Contains(shard, in.ID)) {
+			if o.Selects(&in) && (o.tenant == "" || slices.Contains(shard, in.ID)) {
 				items = append(items, document.Member{Ring: rings[i].Name, Key: rings[i].Key, Instance: in})
 			}
 		}

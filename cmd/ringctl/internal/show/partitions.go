@@ -1,4 +1,4 @@
-package command
+package show
 
 import (
 	"context"
@@ -9,6 +9,7 @@ import (
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
 	"github.com/ringctl/ringctl/internal/judge/load"
 	"github.com/ringctl/ringctl/internal/support/shell"
@@ -16,13 +17,13 @@ import (
 
 // partitionsOptions are the flags of ringctl partitions.
 type partitionsOptions struct {
-	showOptions
-	loadOptions
+	cli.ShowOptions
+	cli.LoadOptions
 	owners, lag, withLoad bool
 }
 
-func newPartitionsCommand(f *factory) *cobra.Command {
-	o := partitionsOptions{showOptions: showOptions{factory: f}}
+func newPartitionsCommand(f *cli.Factory) *cobra.Command {
+	o := partitionsOptions{ShowOptions: cli.ShowOptions{Factory: f}}
 	c := &cobra.Command{
 		Use:   "partitions [RING]",
 		Short: "List partitions with their state, their owners and their next step",
@@ -43,18 +44,18 @@ in --kafka-config. If that fails, it uses the metrics of the consumers. Partitio
 listed only while they have records that are not in a block yet.`,
 		Args:              ringOrHint,
 		Example:           "  ringctl partitions\n  ringctl partitions livestore-partitions -o wide\n  ringctl partitions --owners\n  ringctl partitions --lag",
-		ValidArgsFunction: f.completePartitionRings,
+		ValidArgsFunction: f.CompletePartitionRings,
 		RunE:              func(c *cobra.Command, args []string) error { return o.run(c.Context(), args) },
 	}
 	c.Flags().BoolVar(&o.owners, "owners", false, "list the owners instead, including orphans")
 	c.Flags().BoolVar(&o.lag, "lag", false, "list the consumers of the Kafka topic instead")
 	c.Flags().BoolVar(&o.withLoad, "load", false, "measure the load and the nearest limit of each partition")
-	o.addWindowFlag(c, false)
-	o.addFlags(c)
+	o.AddWindowFlag(c, false)
+	o.AddFlags(c)
 	c.MarkFlagsMutuallyExclusive("owners", "lag")
 	c.MarkFlagsMutuallyExclusive("watch", "lag")
-	return withRules(c, requires("join observe interval", "watch"), requires("advertise", "join"),
-		requires("window", "load"), unusedWith("load", "owners lag"), unusedWith("kafka-config", "owners"))
+	return cli.WithRules(c, cli.Requires("join observe interval", "watch"), cli.Requires("advertise", "join"),
+		cli.Requires("window", "load"), cli.UnusedWith("load", "owners lag"), cli.UnusedWith("kafka-config", "owners"))
 }
 
 // ringOrHint points to the command "partition" if the arguments start with one of its subcommands.
@@ -64,19 +65,19 @@ func ringOrHint(c *cobra.Command, args []string) error {
 		return model.Fail(model.CodeUsage, "", "did you mean "+shell.Join(append([]string{"ringctl"}, meant...)...)+"?",
 			"partitions only lists partitions, and has no subcommand %q", args[0])
 	}
-	return matchUsage(c, args)
+	return cli.MatchUsage(c, args)
 }
 
 func (o *partitionsOptions) run(ctx context.Context, args []string) error {
 	if o.lag && len(args) > 0 {
-		return usageError("--lag lists the Kafka topic and takes no ring")
+		return cli.UsageError("--lag lists the Kafka topic and takes no ring")
 	}
 	if o.lag {
 		return o.printLag(ctx)
 	}
-	o.cluster.showsLoad = o.withLoad
-	return o.show(ctx, func(s *model.Snapshot) (*render.Document, error) {
-		rings, err := findPartitionRings(s, args)
+	o.Cluster.ShowsLoad = o.withLoad
+	return o.Show(ctx, func(s *model.Snapshot) (*render.Document, error) {
+		rings, err := cli.FindPartitionRings(s, args)
 		if err != nil {
 			return nil, err
 		}
@@ -85,13 +86,13 @@ func (o *partitionsOptions) run(ctx context.Context, args []string) error {
 		}
 		d := document.Partitions(s, rings)
 		if o.withLoad {
-			r, err := o.measure(ctx, o.factory, s, (*load.Meter).Measure)
+			r, err := o.Measure(ctx, o.Factory, s, (*load.Meter).Measure)
 			if err != nil {
 				return nil, err
 			}
 			document.AddLoad(d, r)
 		}
-		cl, err := o.cluster.client(ctx)
+		cl, err := o.Cluster.Client(ctx)
 		if err != nil {
 			return nil, err
 		}
@@ -103,11 +104,11 @@ func (o *partitionsOptions) run(ctx context.Context, args []string) error {
 }
 
 func (o *partitionsOptions) printLag(ctx context.Context) error {
-	cl, err := o.cluster.client(ctx)
+	cl, err := o.Cluster.Client(ctx)
 	if err != nil {
 		return err
 	}
-	s, err := o.cluster.snapshot(ctx)
+	s, err := o.Cluster.Snapshot(ctx)
 	if err != nil {
 		return err
 	}
@@ -119,7 +120,8 @@ func (o *partitionsOptions) printLag(ctx context.Context) error {
 		return &model.Error{Code: model.CodeNotFound, Op: "partitions --lag", Err: errors.New("found no Kafka topic of tempod or Tempo in this cluster")}
 	}
 	if l.FromMetrics {
-		o.out.notes("the brokers cannot be read from here (see --kafka-config); these are the lags that the consumers last measured")
+		o.Out.Notes("the brokers cannot be read from here (see --kafka-config); " +
+			"these are the lags that the consumers last measured")
 	}
-	return o.out.print(document.SpanLog(l))
+	return o.Out.Print(document.SpanLog(l))
 }

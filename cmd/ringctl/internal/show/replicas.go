@@ -1,4 +1,4 @@
-package command
+package show
 
 import (
 	"context"
@@ -7,15 +7,16 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 )
 
 // replicasOptions are the flags of ringctl replicas.
 type replicasOptions struct {
-	*factory
+	*cli.Factory
 }
 
-func newReplicasCommand(f *factory) *cobra.Command {
-	o := replicasOptions{factory: f}
+func newReplicasCommand(f *cli.Factory) *cobra.Command {
+	o := replicasOptions{Factory: f}
 	c := &cobra.Command{
 		Use:   "replicas",
 		Short: "Show which replicas of recent spans lag, and the spans being repaired",
@@ -33,11 +34,11 @@ ringctl finds the replicas in their rings and reads the metrics of each replica 
 		Example: "  ringctl replicas\n  ringctl replicas --http http://ingester-0:3200,http://ingester-1:3200",
 		RunE:    func(c *cobra.Command, _ []string) error { return o.run(c.Context()) },
 	}
-	return withRules(c, unused(quorumFlags+" kafka-config"))
+	return cli.WithRules(c, cli.Unused(cli.QuorumFlags+" kafka-config"))
 }
 
 func (o *replicasOptions) run(ctx context.Context) error {
-	cl, urls, err := o.cluster.servers(ctx, "ingester", "live-store")
+	cl, urls, err := o.Cluster.Servers(ctx, "ingester", "live-store")
 	if err != nil {
 		return err
 	}
@@ -46,7 +47,7 @@ func (o *replicasOptions) run(ctx context.Context) error {
 		return model.Fail(model.CodeNotFound, "replicas", "on Tempo, ringctl partitions --lag shows how far each live-store has read",
 			"no process reports the state of its replicas; only tempod's ingesters and live-stores do")
 	}
-	if err := o.out.print(document.Replicas(replicas)); err != nil {
+	if err := o.Out.Print(document.Replicas(replicas)); err != nil {
 		return err
 	}
 	return unreached

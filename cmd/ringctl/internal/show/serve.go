@@ -1,4 +1,4 @@
-package command
+package show
 
 import (
 	"context"
@@ -8,19 +8,21 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/cmd/ringctl/monitor"
 	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 // serveOptions are the flags of ringctl serve.
 type serveOptions struct {
-	*factory
+	*cli.Factory
 	listen   string
 	interval time.Duration
 }
 
-func newServeCommand(f *factory) *cobra.Command {
-	o := serveOptions{factory: f}
+// NewServeCommand returns ringctl serve.
+func NewServeCommand(f *cli.Factory) *cobra.Command {
+	o := serveOptions{Factory: f}
 	c := &cobra.Command{
 		Use:   "serve",
 		Short: "Run a Prometheus exporter for all rings",
@@ -35,12 +37,12 @@ ringctl_up is 0. contrib/prometheus contains alerting rules, contrib/grafana a d
 		RunE:    func(c *cobra.Command, _ []string) error { return o.run(c.Context()) },
 	}
 	c.Flags().StringVar(&o.listen, "listen", "127.0.0.1:9946", "`address` to listen on")
-	c.Flags().Var(durationValue(&o.interval, 30*time.Second), "interval", "poll interval")
-	return withRules(c, unused(formatFlags), unused("from kafka-config"))
+	c.Flags().Var(cli.DurationValue(&o.interval, 30*time.Second), "interval", "poll interval")
+	return cli.WithRules(c, cli.Unused(cli.FormatFlags), cli.Unused("from kafka-config"))
 }
 
 func (o *serveOptions) run(ctx context.Context) error {
-	cl, err := o.cluster.client(ctx)
+	cl, err := o.Cluster.Client(ctx)
 	if err != nil {
 		return err
 	}
@@ -49,6 +51,7 @@ func (o *serveOptions) run(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("serve: %w", err)
 	}
-	o.out.message("serving http://%s/metrics, polling every %s", l.Addr(), humanize.Duration(every))
-	return monitor.NewExporter(cl, every, func(err error) { o.out.message("no view: %v", err) }, monitor.Diagnose).Serve(ctx, l)
+	o.Out.Message("serving http://%s/metrics, polling every %s", l.Addr(), humanize.Duration(every))
+	logError := func(err error) { o.Out.Message("no view: %v", err) }
+	return monitor.NewExporter(cl, every, logError, monitor.Diagnose).Serve(ctx, l)
 }

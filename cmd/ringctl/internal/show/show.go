@@ -1,9 +1,15 @@
-package command
+// Package show has the commands that show the state of a cluster: once, after each change, in the dashboard, or as
+// metrics.
+package show
 
-import "github.com/spf13/cobra"
+import (
+	"github.com/spf13/cobra"
 
-// showCommands returns the commands that print the state of a cluster.
-func showCommands(f *factory) []*cobra.Command {
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
+)
+
+// Commands returns the commands that print the state of a cluster.
+func Commands(f *cli.Factory) []*cobra.Command {
 	return []*cobra.Command{
 		newStatusCommand(f),
 		newMembersCommand(f),

@@ -1,4 +1,4 @@
-package command
+package show
 
 import (
 	"context"
@@ -8,21 +8,22 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/cmd/ringctl/monitor"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
 )
 
 // statusOptions are the flags of ringctl status.
 type statusOptions struct {
-	showOptions
+	cli.ShowOptions
 	failOn   string
 	keys     bool
 	allViews bool
 	format   string
 }
 
-func newStatusCommand(f *factory) *cobra.Command {
-	o := statusOptions{showOptions: showOptions{factory: f}}
+func newStatusCommand(f *cli.Factory) *cobra.Command {
+	o := statusOptions{ShowOptions: cli.ShowOptions{Factory: f}}
 	c := &cobra.Command{
 		Use:   "status",
 		Short: "Show whether writes and queries work, and every ring in one line",
@@ -48,34 +49,34 @@ systems:
 	c.Flags().BoolVar(&o.keys, "keys", false, "list all keys in the gossip store instead, including those that are not rings")
 	c.Flags().BoolVar(&o.allViews, "all-views", false, "read every node and report the worst view of each ring")
 	c.Flags().StringVar(&o.format, "format", "", "output for monitoring systems: nagios or prometheus")
-	o.addFlags(c)
+	o.AddFlags(c)
 	c.MarkFlagsMutuallyExclusive("keys", "all-views", "format")
 	c.MarkFlagsMutuallyExclusive("watch", "all-views", "format")
-	return withRules(c,
-		unused("kafka-config"),
-		requires("join observe interval", "watch"),
-		requires("advertise", "join"),
-		unusedWith("fail-on", "keys format watch"),
-		unusedWith(formatFlags, "format"))
+	return cli.WithRules(c,
+		cli.Unused("kafka-config"),
+		cli.Requires("join observe interval", "watch"),
+		cli.Requires("advertise", "join"),
+		cli.UnusedWith("fail-on", "keys format watch"),
+		cli.UnusedWith(cli.FormatFlags, "format"))
 }
 
 func (o *statusOptions) run(ctx context.Context) error {
-	limit, err := parseFailOn(o.failOn)
+	limit, err := cli.ParseFailOn(o.failOn)
 	if err != nil {
 		return err
 	}
-	o.cluster.showsHeadline = !o.keys
+	o.Cluster.ShowsHeadline = !o.keys
 	switch {
 	case o.format != "":
 		return o.monitor(ctx)
 	case o.allViews:
 		return o.worstOfAllViews(ctx, limit)
 	case o.keys:
-		return o.show(ctx, func(s *model.Snapshot) (*render.Document, error) { return document.Rings(s), nil })
+		return o.Show(ctx, func(s *model.Snapshot) (*render.Document, error) { return document.Rings(s), nil })
 	}
 	var worst model.Verdict
 	var problem string
-	err = o.show(ctx, func(s *model.Snapshot) (*render.Document, error) {
+	err = o.Show(ctx, func(s *model.Snapshot) (*render.Document, error) {
 		h := model.HeadlineOf(s)
 		worst, problem = s.Verdict, s.Problem
 		if h.Verdict != worst { // no ring is to blame
@@ -83,14 +84,14 @@ func (o *statusOptions) run(ctx context.Context) error {
 		}
 		limit = limitFor(s, limit)
 		d := document.Status(s)
-		if o.out.headlineText(&h) != "" { // other outputs list only rings
+		if o.Out.HeadlineText(&h) != "" { // other outputs list only rings
 			document.AddComponents(d.Table, s.Components)
 		}
-		if o.watch { // the screen is cleared first
-			d.Text = o.out.headlineText(&h)
+		if o.Watch { // the screen is cleared first
+			d.Text = o.Out.HeadlineText(&h)
 			return d, nil
 		}
-		return d, o.out.headline(&h)
+		return d, o.Out.Headline(&h)
 	})
 	if err != nil {
 		return err
@@ -115,20 +116,20 @@ func failOn(v model.Verdict, limit int, problem string) error {
 
 // worstOfAllViews prints each ring as the worst of all views shows it.
 func (o *statusOptions) worstOfAllViews(ctx context.Context, limit int) error {
-	views, failed, err := o.cluster.views(ctx)
+	views, failed, err := o.Cluster.Views(ctx)
 	if err != nil {
 		return err
 	}
 	limit = limitFor(views[0], limit)
 	h := model.HeadlineOf(views...)
-	if err := o.out.headline(&h); err != nil {
+	if err := o.Out.Headline(&h); err != nil {
 		return err
 	}
-	o.out.notes(document.Caveats(views[0])...)
+	o.Out.Notes(document.Caveats(views[0])...)
 	checks, worst := monitor.Checks(views, failed)
 	d := monitor.Document(checks)
 	d.Headline = &h
-	if err := o.out.print(d); err != nil {
+	if err := o.Out.Print(d); err != nil {
 		return err
 	}
 	return failOn(worst, limit, monitor.FirstProblem(checks))
@@ -137,18 +138,18 @@ func (o *statusOptions) worstOfAllViews(ctx context.Context, limit int) error {
 // monitor prints the worst of all views for a monitoring system.
 func (o *statusOptions) monitor(ctx context.Context) error {
 	if o.format != "nagios" && o.format != "prometheus" {
-		return usageError("invalid --format %q: use nagios or prometheus", o.format)
+		return cli.UsageError("invalid --format %q: use nagios or prometheus", o.format)
 	}
-	views, failed, err := o.cluster.views(ctx)
+	views, failed, err := o.Cluster.Views(ctx)
 	switch {
 	case err != nil && o.format == "nagios":
-		fmt.Fprintln(o.env.Stdout, "RINGS UNKNOWN - no member could be reached")
+		fmt.Fprintln(o.Env.Stdout, "RINGS UNKNOWN - no member could be reached")
 		return monitor.State{Exit: 3}
 	case err != nil:
 		return err
 	case o.format == "nagios":
 		checks, worst := monitor.Checks(views, failed)
-		return monitor.WriteNagios(o.env.Stdout, checks, worst, new(model.HeadlineOf(views...)))
+		return monitor.WriteNagios(o.Env.Stdout, checks, worst, new(model.HeadlineOf(views...)))
 	}
-	return monitor.WriteMetrics(o.env.Stdout, views, failed, monitor.Diagnose(views, failed))
+	return monitor.WriteMetrics(o.Env.Stdout, views, failed, monitor.Diagnose(views, failed))
 }

@@ -1,4 +1,4 @@
-package command
+package show
 
 import (
 	"cmp"
@@ -11,6 +11,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
 	"github.com/ringctl/ringctl/internal/judge/load"
 	"github.com/ringctl/ringctl/internal/ops/resolve"
@@ -19,13 +20,13 @@ import (
 
 // tenantsOptions are the flags of ringctl tenants.
 type tenantsOptions struct {
-	showOptions
-	loadOptions
+	cli.ShowOptions
+	cli.LoadOptions
 	instance, sortBy string
 }
 
-func newTenantsCommand(f *factory) *cobra.Command {
-	o := tenantsOptions{showOptions: showOptions{factory: f}}
+func newTenantsCommand(f *cli.Factory) *cobra.Command {
+	o := tenantsOptions{ShowOptions: cli.ShowOptions{Factory: f}}
 	c := &cobra.Command{
 		Use:   "tenants [TENANT]",
 		Short: "List tenants with their rate, refusals, nearest limit and shard",
@@ -43,29 +44,29 @@ tenant's part of the instance's load, and "~" marks an estimate for products who
 		Example: "  ringctl tenants\n  ringctl tenants --sort limit --window 30s\n  ringctl tenants team-a\n" +
 			"  ringctl tenants --instance ingester-3",
 		ValidArgsFunction: cobra.NoFileCompletions,
-		RunE:              func(c *cobra.Command, args []string) error { return o.run(c.Context(), first(args)) },
+		RunE:              func(c *cobra.Command, args []string) error { return o.run(c.Context(), cli.First(args)) },
 	}
 	c.Flags().StringVar(&o.instance, "instance", "", "list the tenants of this `instance`")
 	c.Flags().StringVar(&o.sortBy, "sort", load.Orders[0], "sort by "+strings.Join(load.Orders, ", "))
-	_ = c.RegisterFlagCompletionFunc("instance", f.completeMembers)
-	_ = c.RegisterFlagCompletionFunc("sort", fixed(load.Orders...))
-	o.addWindowFlag(c, false)
-	return withRules(c, unusedWith("sort", "instance"), unused("kafka-config"))
+	_ = c.RegisterFlagCompletionFunc("instance", f.CompleteMembers)
+	_ = c.RegisterFlagCompletionFunc("sort", cli.Fixed(load.Orders...))
+	o.AddWindowFlag(c, false)
+	return cli.WithRules(c, cli.UnusedWith("sort", "instance"), cli.Unused("kafka-config"))
 }
 
 func (o *tenantsOptions) run(ctx context.Context, tenant string) error {
 	if !slices.Contains(load.Orders, o.sortBy) {
-		return usageError("invalid --sort %q: use %s", o.sortBy, strings.Join(load.Orders, ", "))
+		return cli.UsageError("invalid --sort %q: use %s", o.sortBy, strings.Join(load.Orders, ", "))
 	}
 	if tenant != "" && o.sortBy != load.Orders[0] {
-		return usageError("--sort orders the list of all tenants, and takes no tenant")
+		return cli.UsageError("--sort orders the list of all tenants, and takes no tenant")
 	}
-	o.cluster.showsLoad = true
-	return o.show(ctx, func(s *model.Snapshot) (*render.Document, error) {
+	o.Cluster.ShowsLoad = true
+	return o.Show(ctx, func(s *model.Snapshot) (*render.Document, error) {
 		if err := o.resolveInstance(s); err != nil {
 			return nil, err
 		}
-		r, err := o.measure(ctx, o.factory, s, (*load.Meter).Measure)
+		r, err := o.Measure(ctx, o.Factory, s, (*load.Meter).Measure)
 		if err != nil {
 			return nil, err
 		}
@@ -73,7 +74,7 @@ func (o *tenantsOptions) run(ctx context.Context, tenant string) error {
 		switch t := r.Tenant(tenant); {
 		case t != nil:
 			for _, x := range t.Refusals {
-				o.out.notes(strings.TrimSuffix(fmt.Sprintf("%s %s/s are refused: %s, by %s",
+				o.Out.Notes(strings.TrimSuffix(fmt.Sprintf("%s %s/s are refused: %s, by %s",
 					humanize.Number(x.Rate), cmp.Or(x.Unit, t.Unit), x.Reason, x.Setting), ", by "))
 			}
 		case s.Probes().TenantCap(tenant) != "":
@@ -93,7 +94,7 @@ func (o *tenantsOptions) resolveInstance(s *model.Snapshot) error {
 	if o.instance == "" {
 		return nil
 	}
-	ids, err := o.namesIn(s).instances("", o.instance)
+	ids, err := o.NamesIn(s).Instances("", o.instance)
 	if err != nil {
 		return err
 	}

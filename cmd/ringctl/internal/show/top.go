@@ -1,4 +1,4 @@
-package command
+package show
 
 import (
 	"cmp"
@@ -9,19 +9,22 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ringctl/ringctl/client"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/traces"
 	"github.com/ringctl/ringctl/cmd/ringctl/settings"
 )
 
 // topOptions are the flags of ringctl top.
 type topOptions struct {
-	*factory
-	followOptions
+	*cli.Factory
+	cli.FollowOptions
 	mouse  bool
 	traces settings.Traces
 }
 
-func newTopCommand(f *factory) *cobra.Command {
-	o := topOptions{factory: f}
+// NewTopCommand returns ringctl top.
+func NewTopCommand(f *cli.Factory) *cobra.Command {
+	o := topOptions{Factory: f}
 	c := &cobra.Command{
 		Use:   "top",
 		Short: "Open the dashboard",
@@ -37,51 +40,51 @@ turn colors off. RINGCTL_ASCII=1 restricts the screen to ASCII characters.`,
 		RunE:    func(c *cobra.Command, _ []string) error { return o.run(c.Context()) },
 	}
 	c.Flags().BoolVar(&o.mouse, "mouse", true, "support the mouse; selecting text then requires shift")
-	o.addFlags(c)
-	addTraceFlags(c.Flags(), &o.traces, "otlp")
-	return withRules(c, unused(formatFlags), unused("from"))
+	o.AddFlags(c)
+	traces.AddFlags(c.Flags(), &o.traces, "otlp")
+	return cli.WithRules(c, cli.Unused(cli.FormatFlags), cli.Unused("from"))
 }
 
 func (o *topOptions) run(ctx context.Context) error {
-	if !o.env.StdoutTerminal || !o.env.StdinTerminal {
-		return usageError("the dashboard needs a terminal; use ringctl status --watch to print lines instead")
+	if !o.Env.StdoutTerminal || !o.Env.StdinTerminal {
+		return cli.UsageError("the dashboard needs a terminal; use ringctl status --watch to print lines instead")
 	}
-	cluster, err := o.open(ctx, o.factory)
+	cluster, err := o.open(ctx, o.Factory)
 	if err != nil {
 		return err
 	}
-	t := o.dashboard()
+	t := o.Dashboard()
 	t.Cluster, t.Mouse, t.Contexts, t.Connect = cluster, o.mouse, o.contexts, o.connect
-	return o.env.Top(ctx, t)
+	return o.Env.Top(ctx, t)
 }
 
 // open connects to the cluster that f selects.
-func (o *topOptions) open(ctx context.Context, f *factory) (Cluster, error) {
-	cl, err := o.client(ctx, f.cluster, !o.observe)
+func (o *topOptions) open(ctx context.Context, f *cli.Factory) (cli.Cluster, error) {
+	cl, err := o.Client(ctx, f.Cluster, !o.Observe)
 	if err != nil {
-		return Cluster{}, err
+		return cli.Cluster{}, err
 	}
-	source := &traceOptions{factory: f}
-	if f == o.factory { // the flags do not apply to the contexts that :ctx opens
-		source.given = o.traces
+	source := &traces.Options{Factory: f}
+	if f == o.Factory { // the flags do not apply to the contexts that :ctx opens
+		source.Given = o.traces
 	}
-	saved, err := source.settings()
+	saved, err := source.Settings()
 	if err != nil {
-		return Cluster{}, err
+		return cli.Cluster{}, err
 	}
 	name := cl.Config().Consul + strings.Join(slices.Concat(cl.Config().Seeds, cl.Config().HTTP, cl.Config().Etcd), ",")
 	if p := cl.Config().Platform; p != nil {
 		name = p.Name()
 	}
-	audit := func(r *client.Result, err error) error { return f.audit(r, "ringctl top", "", false, err) }
-	return Cluster{Client: cl, Name: cmp.Or(f.cluster.contextName, name), Flags: f.cluster.selectingFlags(),
-		OpenTraces: source.api, Tenant: saved.Tenant, Marks: f.Marks(),
-		ReadOnly: f.cluster.context.ReadOnly, Audit: audit}, nil
+	audit := func(r *client.Result, err error) error { return f.Audit(r, "ringctl top", "", false, err) }
+	return cli.Cluster{Client: cl, Name: cmp.Or(f.Cluster.ContextName, name), Flags: f.Cluster.SelectingFlags(),
+		OpenTraces: source.API, Tenant: saved.Tenant, Marks: f.Marks(),
+		ReadOnly: f.Cluster.Context.ReadOnly, Audit: audit}, nil
 }
 
 // contexts returns the names of the saved contexts.
 func (o *topOptions) contexts() []string {
-	file, err := o.dirs.Load()
+	file, err := o.Dirs.Load()
 	if err != nil {
 		return nil
 	}
@@ -89,10 +92,10 @@ func (o *topOptions) contexts() []string {
 }
 
 // connect opens the cluster of another context.
-func (o *topOptions) connect(ctx context.Context, name string) (Cluster, error) {
+func (o *topOptions) connect(ctx context.Context, name string) (cli.Cluster, error) {
 	f, err := o.ForContext(name)
 	if err != nil {
-		return Cluster{}, err
+		return cli.Cluster{}, err
 	}
 	return o.open(ctx, f)
 }

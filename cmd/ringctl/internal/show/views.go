@@ -1,4 +1,4 @@
-package command
+package show
 
 import (
 	"context"
@@ -9,17 +9,18 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 )
 
 // viewsOptions are the flags of ringctl views.
 type viewsOptions struct {
-	*factory
+	*cli.Factory
 	heartbeats bool
 	tolerance  time.Duration
 }
 
-func newViewsCommand(f *factory) *cobra.Command {
-	o := viewsOptions{factory: f}
+func newViewsCommand(f *cli.Factory) *cobra.Command {
+	o := viewsOptions{Factory: f}
 	c := &cobra.Command{
 		Use:   "views [MEMBER MEMBER]",
 		Short: "Compare the rings as each node sees them",
@@ -32,37 +33,38 @@ every field that differs and which node has the older entry.
 The exit code is 1 if nodes disagree, cannot be reached, or do not know each other.`,
 		Example: "  ringctl views\n  ringctl views -o json | jq .data.islands\n  ringctl views ingester-0-1a2b3c4d ingester-1-5e6f7a8b\n" +
 			"  ringctl views 10.0.0.5:7946 10.0.0.6:7946 --heartbeats --tolerance 30s",
-		ValidArgsFunction: f.completeGossip,
+		ValidArgsFunction: f.CompleteGossip,
 		Args: func(c *cobra.Command, args []string) error {
 			if len(args) == 1 {
-				return usageError("two members are required; without any, ringctl views compares all of them")
+				return cli.UsageError("two members are required; without any, ringctl views compares all of them")
 			}
-			return matchUsage(c, args)
+			return cli.MatchUsage(c, args)
 		},
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) == 2 {
 				return o.compare(c.Context(), args[0], args[1])
 			}
 			if o.heartbeats {
-				return usageError("--heartbeats requires two members")
+				return cli.UsageError("--heartbeats requires two members")
 			}
 			return o.all(c.Context())
 		},
 	}
 	c.Flags().BoolVar(&o.heartbeats, "heartbeats", false, "with two nodes: compare heartbeats too")
-	c.Flags().Var(durationValue(&o.tolerance, 30*time.Second), "tolerance", "ignore smaller differences between heartbeats")
-	return withRules(c, unused("from"), requires("tolerance", "heartbeats"),
-		unused(quorumFlags+" kafka-config"))
+	c.Flags().Var(cli.DurationValue(&o.tolerance, 30*time.Second), "tolerance",
+		"ignore smaller differences between heartbeats")
+	return cli.WithRules(c, cli.Unused("from"), cli.Requires("tolerance", "heartbeats"),
+		cli.Unused(cli.QuorumFlags+" kafka-config"))
 }
 
 // all compares the views of all members.
 func (o *viewsOptions) all(ctx context.Context) error {
-	views, failed, err := o.cluster.views(ctx)
+	views, failed, err := o.Cluster.Views(ctx)
 	if err != nil {
 		return err
 	}
 	r := document.ReportViews(views, failed)
-	if err := o.out.print(document.Views(r)); err != nil {
+	if err := o.Out.Print(document.Views(r)); err != nil {
 		return err
 	}
 	if why := r.Disagreement(); why != "" {
@@ -73,25 +75,25 @@ func (o *viewsOptions) all(ctx context.Context) error {
 
 // compare lists the differences between two views.
 func (o *viewsOptions) compare(ctx context.Context, a, b string) error {
-	cl, err := o.cluster.client(ctx)
+	cl, err := o.Cluster.Client(ctx)
 	if err != nil {
 		return err
 	}
-	first, err := snapshotFrom(ctx, cl, a)
+	first, err := cli.SnapshotFrom(ctx, cl, a)
 	if err != nil {
 		return err
 	}
-	second, err := snapshotFrom(ctx, cl, b)
+	second, err := cli.SnapshotFrom(ctx, cl, b)
 	if err != nil {
 		return err
 	}
 	found := model.Compare(first, second, o.heartbeats, o.tolerance)
-	if err := o.out.print(document.Differences(first.From, second.From, found)); err != nil {
+	if err := o.Out.Print(document.Differences(first.From, second.From, found)); err != nil {
 		return err
 	}
 	if len(found) > 0 {
 		return &model.Error{Code: model.CodeNo, Err: errors.New(model.Plural(len(found), "difference"))}
 	}
-	o.out.message("no differences")
+	o.Out.Message("no differences")
 	return nil
 }

@@ -1,4 +1,4 @@
-package command
+package show
 
 import (
 	"context"
@@ -8,17 +8,18 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 )
 
 // watchOptions are the flags of ringctl watch.
 type watchOptions struct {
-	*factory
-	followOptions
+	*cli.Factory
+	cli.FollowOptions
 	limit time.Duration
 }
 
-func newWatchCommand(f *factory) *cobra.Command {
-	o := watchOptions{factory: f}
+func newWatchCommand(f *cli.Factory) *cobra.Command {
+	o := watchOptions{Factory: f}
 	c := &cobra.Command{
 		Use:   "watch",
 		Short: "Print changes as they happen, one line per event",
@@ -31,15 +32,15 @@ it prints one JSON document per line.`,
 		Example: "  ringctl watch\n  ringctl watch --observe --for 10m -o json",
 		RunE:    func(c *cobra.Command, _ []string) error { return o.run(c.Context()) },
 	}
-	c.Flags().Var(durationValue(&o.limit, 0), "for", "stop after this time (default: run until interrupted)")
-	o.addFlags(c)
-	return withRules(c, unused("from kafka-config"))
+	c.Flags().Var(cli.DurationValue(&o.limit, 0), "for", "stop after this time (default: run until interrupted)")
+	o.AddFlags(c)
+	return cli.WithRules(c, cli.Unused("from kafka-config"))
 }
 
 func (o *watchOptions) run(ctx context.Context) error {
-	ctx, cancel := withLimit(ctx, o.limit)
+	ctx, cancel := cli.WithLimit(ctx, o.limit)
 	defer cancel()
-	cl, err := o.client(ctx, o.cluster, !o.observe)
+	cl, err := o.Client(ctx, o.Cluster, !o.Observe)
 	if err != nil {
 		return err
 	}
@@ -47,18 +48,19 @@ func (o *watchOptions) run(ctx context.Context) error {
 	first := true
 	for s, err := range cl.Watch(ctx) {
 		if err != nil {
-			o.out.message("no view: %v", err)
+			o.Out.Message("no view: %v", err)
 			continue
 		}
 		if first {
 			first = false
-			o.out.message("watching %s as seen by %s (%s)", model.Plural(len(s.Rings)+len(s.PartitionRings), "ring"), s.From, s.Mode)
+			o.Out.Message("watching %s as seen by %s (%s)", model.Plural(len(s.Rings)+len(s.PartitionRings), "ring"), s.From,
+				s.Mode)
 		}
 		for _, e := range timeline.Add(s) {
-			if err := o.out.printNext(document.Event(s, e), true); err != nil {
+			if err := o.Out.PrintNext(document.Event(s, e), true); err != nil {
 				return err
 			}
 		}
 	}
-	return endOfWatch(ctx)
+	return cli.EndOfWatch(ctx)
 }

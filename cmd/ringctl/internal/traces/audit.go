@@ -1,15 +1,15 @@
-package command
+package traces
 
 import "github.com/spf13/cobra"
 
 // auditTraces writes a change of traces to the local audit log. The server has the record that counts.
-func (o *traceOptions) auditTraces(c *cobra.Command, action, id, reason string, failure error) {
-	entry := o.auditEntry(c.CommandPath(), reason)
+func (o *Options) auditTraces(c *cobra.Command, action, id, reason string, failure error) {
+	entry := o.AuditEntry(c.CommandPath(), reason)
 	entry.Action, entry.ID, entry.Outcome = action, id, "done"
 	if failure != nil {
 		entry.Outcome = failure.Error()
 	}
-	if err := o.dirs.Audit(entry); err != nil {
-		o.out.message("warning: the request could not be written to the audit log: %v", err)
+	if err := o.Dirs.Audit(entry); err != nil {
+		o.Out.Message("warning: the request could not be written to the audit log: %v", err)
 	}
 }

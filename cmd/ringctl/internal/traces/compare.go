@@ -1,4 +1,4 @@
-package command
+package traces
 
 import (
 	"context"
@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/internal/tracing/explore"
 )
 
@@ -18,9 +19,9 @@ type tracesCompareOptions struct {
 	exact         bool
 }
 
-func newTracesCompareCommand(f *factory) *cobra.Command {
+func newTracesCompareCommand(f *cli.Factory) *cobra.Command {
 	var o tracesCompareOptions
-	o.factory = f
+	o.Factory = f
 	c := &cobra.Command{
 		Use:   "compare [QUERY]",
 		Short: "Rank what sets some spans apart from the others",
@@ -33,7 +34,7 @@ With --at, ringctl compares the spans after that time with the spans before it. 
 		Example: `  ringctl traces compare '{ duration > 800ms }' --service checkout
   ringctl traces compare '{ status = error }' --since 15m
   ringctl traces compare --service checkout --at 20m`,
-		RunE: func(c *cobra.Command, args []string) error { return o.run(c.Context(), first(args)) },
+		RunE: func(c *cobra.Command, args []string) error { return o.run(c.Context(), cli.First(args)) },
 	}
 	o.addFlags(c, "compare only the spans of the service with this `name`")
 	c.Flags().StringVar(&o.at, "at", "", "compare the spans after this `time` with those before, such as 10:00 or 20m")
@@ -45,12 +46,12 @@ With --at, ringctl compares the spans after that time with the spans before it. 
 
 func (o *tracesCompareOptions) run(ctx context.Context, query string) error {
 	if query == "" && o.at == "" {
-		return usageError("a query such as '{ status = error }' or --at is required")
+		return cli.UsageError("a query such as '{ status = error }' or --at is required")
 	}
 	if err := checkLimit(o.limit); err != nil {
 		return err
 	}
-	at, err := parseTime("at", o.at, o.env.Now())
+	at, err := cli.ParseTime("at", o.at, o.Env.Now())
 	if err != nil {
 		return err
 	}
@@ -65,15 +66,15 @@ func (o *tracesCompareOptions) run(ctx context.Context, query string) error {
 	if err != nil {
 		return err
 	}
-	if err := o.out.print(document.TraceComparison(found, o.traceLayout())); err != nil {
+	if err := o.Out.Print(document.TraceComparison(found, o.traceLayout())); err != nil {
 		return err
 	}
-	o.out.notes(document.ComparisonNotes(found)...)
+	o.Out.Notes(document.ComparisonNotes(found)...)
 	if found.Parts != nil {
-		o.out.notes("compared only " + found.Extent() + "; --exact compares all of it")
+		o.Out.Notes("compared only " + found.Extent() + "; --exact compares all of it")
 	}
 	if found.More {
-		o.out.notes("more may stand out; raise --limit to see it")
+		o.Out.Notes("more may stand out; raise --limit to see it")
 	}
 	return partialError(found.Partial, "comparison", found.Missing)
 }

@@ -1,4 +1,4 @@
-package command
+package traces
 
 import (
 	"cmp"
@@ -12,58 +12,59 @@ import (
 
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/cmd/ringctl/settings"
 	"github.com/ringctl/ringctl/internal/tracing/traceclient"
 )
 
-// traceOptions are the flags with which a command reaches the traces of a cluster.
-type traceOptions struct {
-	*factory
-	given settings.Traces
+// Options are the flags with which a command reaches the traces of a cluster.
+type Options struct {
+	*cli.Factory
+	Given settings.Traces
 }
 
 // addFlags adds --api, --tenant and --token-file.
-func (o *traceOptions) addFlags(flags *pflag.FlagSet) { addTraceFlags(flags, &o.given, "otlp") }
+func (o *Options) addFlags(flags *pflag.FlagSet) { AddFlags(flags, &o.Given, "otlp") }
 
-// settings merges flags over variables over the context. Addresses do not apply to another cluster that a flag selects, and no
-// variable applies to a context that is named.
-func (o *traceOptions) settings() (settings.Traces, error) {
-	t, saved, c := o.given, o.cluster.context.Traces, o.cluster
-	if len(c.selected()) > 0 {
+// Settings merges flags over variables over the context. Addresses do not apply to another cluster that a flag selects,
+// and no variable applies to a context that is named.
+func (o *Options) Settings() (settings.Traces, error) {
+	t, saved, c := o.Given, o.Cluster.Context.Traces, o.Cluster
+	if len(c.Selected()) > 0 {
 		saved.API, saved.OTLP = "", ""
 	}
 	for i, s := range traceSettings(&t) {
-		variable := o.env.Getenv("RINGCTL_" + strings.ToUpper(strings.ReplaceAll(s.flag, "-", "_")))
-		if slices.Contains(c.given, "--context") || len(c.given) > 0 && (s.flag == "api" || s.flag == "otlp") {
+		variable := o.Env.Getenv("RINGCTL_" + strings.ToUpper(strings.ReplaceAll(s.flag, "-", "_")))
+		if slices.Contains(c.Given, "--context") || len(c.Given) > 0 && (s.flag == "api" || s.flag == "otlp") {
 			variable = ""
 		}
 		*s.value = cmp.Or(*s.value, variable, *traceSettings(&saved)[i].value)
 	}
 	if strings.ContainsFunc(t.Tenant, unicode.IsControl) {
-		return t, usageError("invalid --tenant %q: it contains a control character", t.Tenant)
+		return t, cli.UsageError("invalid --tenant %q: it contains a control character", t.Tenant)
 	}
 	return t, cmp.Or(checkBaseURL("api", t.API), checkBaseURL("otlp", t.OTLP))
 }
 
 // credentials returns the configuration of a client without its servers.
-func (o *traceOptions) credentials(t settings.Traces, cluster client.Config) (traceclient.Config, error) {
-	cfg := traceclient.Config{Tenant: t.Tenant, Timeout: o.cluster.timeout, Dial: o.env.Dial}
-	if cmp.Or(o.cluster.tls, o.cluster.context.TLS).SecretFile == "" { // the secret is for connections between nodes only
+func (o *Options) credentials(t settings.Traces, cluster client.Config) (traceclient.Config, error) {
+	cfg := traceclient.Config{Tenant: t.Tenant, Timeout: o.Cluster.Timeout, Dial: o.Env.Dial}
+	if cmp.Or(o.Cluster.TLS, o.Cluster.Context.TLS).SecretFile == "" { // the secret is for connections between nodes only
 		cfg.TLS = cluster.TLS
 	}
 	var err error
-	cfg.Token, err = readToken(t.TokenFile)
+	cfg.Token, err = cli.ReadToken(t.TokenFile)
 	return cfg, err
 }
 
-// api returns a client of the query API, with tenant, token and TLS. Its method Do calls any path.
-func (o *traceOptions) api(ctx context.Context) (*traceclient.Client, error) {
+// API returns a client of the query API, with tenant, token and TLS. Its method Do calls any path.
+func (o *Options) API(ctx context.Context) (*traceclient.Client, error) {
 	return o.apiOf(ctx, traceclient.RoleFrontend)
 }
 
 // apiOf returns a client of the server that --api names, or else of the processes with a role.
-func (o *traceOptions) apiOf(ctx context.Context, role string) (*traceclient.Client, error) {
-	t, err := o.settings()
+func (o *Options) apiOf(ctx context.Context, role string) (*traceclient.Client, error) {
+	t, err := o.Settings()
 	if err != nil {
 		return nil, err
 	}
@@ -73,8 +74,8 @@ func (o *traceOptions) apiOf(ctx context.Context, role string) (*traceclient.Cli
 }
 
 // receiver returns a client of the OTLP/HTTP receiver.
-func (o *traceOptions) receiver(ctx context.Context) (*traceclient.Client, error) {
-	t, err := o.settings()
+func (o *Options) receiver(ctx context.Context) (*traceclient.Client, error) {
+	t, err := o.Settings()
 	if err != nil {
 		return nil, err
 	}
@@ -85,10 +86,10 @@ func (o *traceOptions) receiver(ctx context.Context) (*traceclient.Client, error
 }
 
 // dial returns a client of the named server. Without a name it reads the cluster, in which locate finds the servers.
-func (o *traceOptions) dial(ctx context.Context, t settings.Traces, named, flag, what string,
+func (o *Options) dial(ctx context.Context, t settings.Traces, named, flag, what string,
 	locate func(*client.Client, traceclient.Config, *model.Snapshot) []string,
 ) (*traceclient.Client, error) {
-	cluster, err := o.cluster.config(ctx)
+	cluster, err := o.Cluster.Config(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -100,12 +101,12 @@ func (o *traceOptions) dial(ctx context.Context, t settings.Traces, named, flag,
 		cfg.URLs = []string{named}
 		return traceclient.New(cfg), nil
 	}
-	cl, err := o.cluster.client(ctx)
+	cl, err := o.Cluster.Client(ctx)
 	if err != nil {
 		return nil, err
 	}
 	cfg.Dial = cl.Config().Dial
-	s, err := o.cluster.snapshotOf(ctx, cl)
+	s, err := o.Cluster.SnapshotOf(ctx, cl)
 	if err == nil {
 		if err := o.checkTenantFlag(s); err != nil {
 			return nil, err
@@ -126,14 +127,14 @@ func (o *traceOptions) dial(ctx context.Context, t settings.Traces, named, flag,
 }
 
 // checkTenantFlag refuses --tenant for a cluster whose processes report that they ignore it.
-func (o *traceOptions) checkTenantFlag(s *model.Snapshot) error {
+func (o *Options) checkTenantFlag(s *model.Snapshot) error {
 	const key = "multitenancy_enabled"
 	has := func(value bool) bool {
 		reports := func(p *model.Process) bool { return p.Report != nil && p.Config.Value(key) == value }
 		return slices.ContainsFunc(s.Probes().Processes, reports)
 	}
-	if tenant := o.given.Tenant; tenant != "" && tenant != model.DefaultTenant && has(false) && !has(true) {
-		return usageError("--tenant has no effect, because %s is false: all traces belong to one tenant", key)
+	if tenant := o.Given.Tenant; tenant != "" && tenant != model.DefaultTenant && has(false) && !has(true) {
+		return cli.UsageError("--tenant has no effect, because %s is false: all traces belong to one tenant", key)
 	}
 	return nil
 }

@@ -1,10 +1,11 @@
-package command
+package traces
 
 import (
 	"net/url"
 
 	"github.com/spf13/pflag"
 
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/cmd/ringctl/settings"
 )
 
@@ -23,8 +24,8 @@ func traceSettings(t *settings.Traces) []traceSetting {
 	}
 }
 
-// addTraceFlags adds the flags of all trace settings but one.
-func addTraceFlags(flags *pflag.FlagSet, t *settings.Traces, except string) {
+// AddFlags adds the flags of all trace settings but one.
+func AddFlags(flags *pflag.FlagSet, t *settings.Traces, except string) {
 	for _, s := range traceSettings(t) {
 		if s.flag != except {
 			flags.StringVar(s.value, s.flag, "", s.usage)
@@ -32,8 +33,8 @@ func addTraceFlags(flags *pflag.FlagSet, t *settings.Traces, except string) {
 	}
 }
 
-// updateTraces copies the given flags to t, and reports whether there are any.
-func updateTraces(flags *pflag.FlagSet, t *settings.Traces) (changed bool, err error) {
+// Update copies the given flags to t, and reports whether there are any.
+func Update(flags *pflag.FlagSet, t *settings.Traces) (changed bool, err error) {
 	for _, s := range traceSettings(t) {
 		if flags.Changed(s.flag) {
 			*s.value, changed = flags.Lookup(s.flag).Value.String(), true
@@ -52,10 +53,11 @@ func checkBaseURL(flag, value string) error {
 	}
 	u, err := url.Parse(value)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || u.RawQuery != "" || u.Fragment != "" {
-		return usageError("invalid --%s: use http://HOST:PORT or https://HOST:PORT, optionally with a path", flag)
+		return cli.UsageError("invalid --%s: use http://HOST:PORT or https://HOST:PORT, optionally with a path", flag)
 	}
 	if _, set := u.User.Password(); set {
-		return usageError("invalid --%s: it contains a password; keep the user in the URL and pass the password with --token-file", flag)
+		return cli.UsageError("invalid --%s: it contains a password; "+
+			"keep the user in the URL and pass the password with --token-file", flag)
 	}
 	return nil
 }

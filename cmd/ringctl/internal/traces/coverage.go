@@ -1,4 +1,4 @@
-package command
+package traces
 
 import (
 	"context"
@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/internal/tracing/traceclient"
 )
 
@@ -18,7 +19,7 @@ type coverOptions struct {
 }
 
 // allRule refuses a range beside --all.
-var allRule = unusedWith("since start end", "all")
+var allRule = cli.UnusedWith("since start end", "all")
 
 func (o *coverOptions) addFlags(c *cobra.Command) {
 	o.searchOptions.addFlags(c)
@@ -29,7 +30,7 @@ func (o *coverOptions) addFlags(c *cobra.Command) {
 func (o *coverOptions) cover(
 	ctx context.Context, api *traceclient.Client, s traceclient.Search, progress *transferProgress,
 ) (*traceclient.Coverage, func(slice int), error) {
-	c, err := api.Cover(ctx, s, o.all, progress.env.Now())
+	c, err := api.Cover(ctx, s, o.all, progress.Env.Now())
 	return c, func(slice int) {
 		if len(c.Slices) > 1 {
 			progress.step = fmt.Sprintf("; slice %d of %d, from %s", slice+1, len(c.Slices),
@@ -39,9 +40,9 @@ func (o *coverOptions) cover(
 }
 
 // noteUnsearched prints what a range has left out.
-func noteUnsearched(out *printer, unsearched []string) {
+func noteUnsearched(out *cli.Printer, unsearched []string) {
 	if len(unsearched) > 0 {
-		out.message("stored, but outside the range and not searched: %s; use --all instead of a range to include them",
+		out.Message("stored, but outside the range and not searched: %s; use --all instead of a range to include them",
 			strings.Join(unsearched, "; "))
 	}
 }

@@ -1,4 +1,4 @@
-package command
+package traces
 
 import (
 	"cmp"
@@ -13,6 +13,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/internal/spans/traceapi"
 	"github.com/ringctl/ringctl/internal/tracing/traceclient"
@@ -23,14 +24,14 @@ const deletePage = 5000
 
 // tracesDeleteOptions are the flags of ringctl traces delete.
 type tracesDeleteOptions struct {
-	traceOptions
+	Options
 	within          coverOptions
 	reason, confirm string
 	dryRun          bool
 }
 
-func newTracesDeleteCommand(f *factory) *cobra.Command {
-	o := tracesDeleteOptions{traceOptions: traceOptions{factory: f}}
+func newTracesDeleteCommand(f *cli.Factory) *cobra.Command {
+	o := tracesDeleteOptions{Options: Options{Factory: f}}
 	c := &cobra.Command{
 		Use:   "delete QUERY|TRACE_ID...",
 		Short: "Delete traces from tempod for good",
@@ -51,16 +52,16 @@ ringctl traces deletions shows when the data has been removed from the blocks.
 	c.Flags().StringVar(&o.reason, "reason", "", "reason for the deletion, for the audit logs")
 	c.Flags().StringVar(&o.confirm, "confirm", "", "delete without a prompt if exactly this `number` of traces is selected")
 	c.Flags().BoolVar(&o.dryRun, "dry-run", false, "count the traces and delete nothing; -o name lists them")
-	return withRules(c, unusedWith("confirm", "dry-run"), allRule)
+	return cli.WithRules(c, cli.UnusedWith("confirm", "dry-run"), allRule)
 }
 
 func (o *tracesDeleteOptions) run(c *cobra.Command, args []string) error {
 	ctx := c.Context()
 	if !o.dryRun {
 		if strings.TrimSpace(o.reason) == "" {
-			return usageError("a deletion needs --reason")
+			return cli.UsageError("a deletion needs --reason")
 		}
-		if err := o.checkWritable("delete"); err != nil {
+		if err := o.CheckWritable("delete"); err != nil {
 			return err
 		}
 	}
@@ -68,7 +69,7 @@ func (o *tracesDeleteOptions) run(c *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	api, err := o.api(ctx)
+	api, err := o.API(ctx)
 	if err != nil {
 		return err
 	}
@@ -90,7 +91,7 @@ func (o *tracesDeleteOptions) run(c *cobra.Command, args []string) error {
 			return err
 		}
 	}
-	return o.out.print(document.Deletion(result))
+	return o.Out.Print(document.Deletion(result))
 }
 
 // count selects the traces, and prints how many of them are stored.
@@ -114,9 +115,10 @@ func (o *tracesDeleteOptions) count(ctx context.Context, api *traceclient.Client
 		return result, err
 	}
 	result.Stored, result.Pinned, result.Missing = counted.Count.Stored, counted.Count.Pinned, counted.Count.Missing
-	o.out.message("%s selected: %d stored, %d pinned", document.Count(len(result.TraceIDs), "trace"), result.Stored, result.Pinned)
+	o.Out.Message("%s selected: %d stored, %d pinned", document.Count(len(result.TraceIDs), "trace"), result.Stored,
+		result.Pinned)
 	if len(result.Missing) > 0 {
-		o.out.message("more may be stored; not searched: %s", strings.Join(result.Missing, "; "))
+		o.Out.Message("more may be stored; not searched: %s", strings.Join(result.Missing, "; "))
 	}
 	return result, nil
 }
@@ -125,7 +127,7 @@ func (o *tracesDeleteOptions) count(ctx context.Context, api *traceclient.Client
 func (o *tracesDeleteOptions) eachMatch(
 	ctx context.Context, api *traceclient.Client, query string, result *document.TraceDeletion, add func(id string),
 ) error {
-	s, err := o.within.search(query, o.env.Now())
+	s, err := o.within.search(query, o.Env.Now())
 	if err != nil {
 		return err
 	}
@@ -144,7 +146,7 @@ func (o *tracesDeleteOptions) eachMatch(
 			}
 			progress.show(func() string { return "found " + document.Count(len(result.TraceIDs), "trace") })
 			if len(result.TraceIDs) > traceapi.MaxTraces {
-				return usageError("more than %d traces match; delete them in shorter time ranges", traceapi.MaxTraces)
+				return cli.UsageError("more than %d traces match; delete them in shorter time ranges", traceapi.MaxTraces)
 			}
 			return nil
 		})
@@ -165,9 +167,9 @@ func (o *tracesDeleteOptions) eachMatch(
 		}
 	}
 	progress.clear()
-	o.out.message("searched %s", searched)
+	o.Out.Message("searched %s", searched)
 	result.Unsearched = coverage.Unsearched
-	noteUnsearched(o.out, result.Unsearched)
+	noteUnsearched(o.Out, result.Unsearched)
 	return nil
 }
 
@@ -201,8 +203,8 @@ func partialSearch(missing string) error {
 // askToDelete requires the number of traces, so that a query that selects more than expected deletes nothing.
 func (o *tracesDeleteOptions) askToDelete(ctx context.Context, d document.TraceDeletion) (err error) {
 	want, typed := strconv.Itoa(len(d.TraceIDs)), o.confirm
-	if typed == "" && o.env.StdinTerminal {
-		if typed, err = o.prompt(ctx, fmt.Sprintf("This cannot be undone. Type %s to continue: ", want)); err != nil {
+	if typed == "" && o.Env.StdinTerminal {
+		if typed, err = o.Prompt(ctx, fmt.Sprintf("This cannot be undone. Type %s to continue: ", want)); err != nil {
 			return err
 		}
 	}
@@ -213,8 +215,8 @@ func (o *tracesDeleteOptions) askToDelete(ctx context.Context, d document.TraceD
 		Hint: "check the selection with --dry-run, then confirm it with --confirm=" + want}
 }
 
-func newTracesDeletionsCommand(f *factory) *cobra.Command {
-	o := traceOptions{factory: f}
+func newTracesDeletionsCommand(f *cli.Factory) *cobra.Command {
+	o := Options{Factory: f}
 	c := &cobra.Command{
 		Use:   "deletions",
 		Short: "List tempod's deletions and their states",
@@ -226,7 +228,7 @@ func newTracesDeletionsCommand(f *factory) *cobra.Command {
   removed     neither the bucket nor any replica has these traces`,
 		Example: "  ringctl traces deletions --tenant team-a",
 		RunE: func(c *cobra.Command, _ []string) error {
-			api, err := o.api(c.Context())
+			api, err := o.API(c.Context())
 			if err != nil {
 				return err
 			}
@@ -236,12 +238,12 @@ func newTracesDeletionsCommand(f *factory) *cobra.Command {
 				return err
 			}
 			if list.PendingBlocks > 0 {
-				defer o.out.notes("pending: " + document.Count(list.PendingBlocks, "block"))
+				defer o.Out.Notes("pending: " + document.Count(list.PendingBlocks, "block"))
 			}
 			for _, replica := range slices.Backward(list.HeldBy) {
-				defer o.out.notes("held: " + replica)
+				defer o.Out.Notes("held: " + replica)
 			}
-			return o.out.print(document.Deletions(list))
+			return o.Out.Print(document.Deletions(list))
 		},
 	}
 	o.addFlags(c.Flags())

@@ -1,4 +1,4 @@
-package command
+package traces
 
 import (
 	"context"
@@ -6,19 +6,20 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/internal/tracing/explore"
 )
 
 // exploreOptions are the flags that the commands on top of package explore share.
 type exploreOptions struct {
-	traceOptions
+	Options
 	within  searchOptions
 	service string
 	place   explore.Place
 }
 
 func (o *exploreOptions) addFlags(c *cobra.Command, serviceUsage string) {
-	o.traceOptions.addFlags(c.Flags())
+	o.Options.addFlags(c.Flags())
 	o.within.addFlags(c)
 	addNameFlag(c, "service", &o.service, serviceUsage)
 	addPlaceFlags(c, &o.place)
@@ -33,7 +34,7 @@ func addPlaceFlags(c *cobra.Command, p *explore.Place) {
 // noteMix warns if a result adds up several deployments.
 func (o *exploreOptions) noteMix(c explore.Coverage) {
 	if c.Mixed != nil {
-		o.out.message("the result mixes %s; choose one with --environment or --service-namespace", c.Mixed)
+		o.Out.Message("the result mixes %s; choose one with --environment or --service-namespace", c.Mixed)
 	}
 }
 
@@ -52,28 +53,28 @@ func addNameFlag(c *cobra.Command, flag string, value *string, usage string) {
 func runExplore[T any](
 	ctx context.Context, o *exploreOptions, call func(explore.API, explore.Range) (*T, error),
 ) (*T, error) {
-	s, err := o.within.search("{}", o.env.Now())
+	s, err := o.within.search("{}", o.Env.Now())
 	if err != nil {
 		return nil, err
 	}
-	api, err := o.api(ctx)
+	api, err := o.API(ctx)
 	if err != nil {
 		return nil, err
 	}
 	defer api.Close()
 	result, err := call(explore.In(api, o.place), explore.Range{Start: s.Start, End: s.End})
 	if _, ok := errors.AsType[explore.InputError](err); ok {
-		return nil, usageError("%w", err)
+		return nil, cli.UsageError("%w", err)
 	}
 	return result, err
 }
 
 // drawsCharts reports whether the output is a table on a terminal.
-func (o *exploreOptions) drawsCharts() bool { return o.env.StdoutTerminal && o.out.format.ForPeople() }
+func (o *exploreOptions) drawsCharts() bool { return o.Env.StdoutTerminal && o.Out.Format.ForPeople() }
 
 func checkLimit(limit int) error {
 	if limit < 1 {
-		return usageError("invalid --limit %d: the minimum is 1", limit)
+		return cli.UsageError("invalid --limit %d: the minimum is 1", limit)
 	}
 	return nil
 }

@@ -1,4 +1,4 @@
-package command
+package traces
 
 import (
 	"context"
@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/internal/tracing/traceclient"
 )
 
@@ -17,14 +18,14 @@ const partialSuffix = ".partial"
 
 // tracesExportOptions are the flags of ringctl traces export.
 type tracesExportOptions struct {
-	traceOptions
+	Options
 	within          coverOptions
 	limit, pageSize int
 	order, file     string
 }
 
-func newTracesExportCommand(f *factory) *cobra.Command {
-	o := tracesExportOptions{traceOptions: traceOptions{factory: f}}
+func newTracesExportCommand(f *cli.Factory) *cobra.Command {
+	o := tracesExportOptions{Options: Options{Factory: f}}
 	c := &cobra.Command{
 		Use:   "export QUERY|TRACE_ID...",
 		Short: "Write traces as OTLP JSON",
@@ -46,7 +47,7 @@ missing.`,
 	c.Flags().IntVar(&o.limit, "limit", 0, "largest `number` of traces (default: all)")
 	c.Flags().IntVar(&o.pageSize, "page-size", 1000, "`number` of traces that one search returns")
 	addOrderFlag(c, &o.order, " (default: oldest)")
-	return withRules(c, requires(formatFlags, "file"), allRule)
+	return cli.WithRules(c, cli.Requires(cli.FormatFlags, "file"), allRule)
 }
 
 type exportFunc func(context.Context, *traceclient.Exporter) error
@@ -67,9 +68,9 @@ func (o *tracesExportOptions) selection(
 
 func (o *tracesExportOptions) query(query string, progress *transferProgress) (exportFunc, error) {
 	if o.limit < 0 || o.pageSize < 1 {
-		return nil, usageError("invalid --limit or --page-size: use a positive number of traces")
+		return nil, cli.UsageError("invalid --limit or --page-size: use a positive number of traces")
 	}
-	s, err := o.within.search(query, o.env.Now())
+	s, err := o.within.search(query, o.Env.Now())
 	s.Limit, s.Order = o.pageSize, o.order
 	return func(ctx context.Context, e *traceclient.Exporter) error {
 		coverage, begin, err := o.within.cover(ctx, e.Client, s, progress)
@@ -89,27 +90,27 @@ func (o *tracesExportOptions) run(c *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	api, err := o.api(c.Context())
+	api, err := o.API(c.Context())
 	if err != nil {
 		return err
 	}
 	defer api.Close()
-	e := &traceclient.Exporter{Client: api, Out: o.env.Stdout, Progress: progress.report}
+	e := &traceclient.Exporter{Client: api, Out: o.Env.Stdout, Progress: progress.report}
 	if o.file != "" {
 		err = o.toFile(e, progress, func() error { return export(c.Context(), e) })
 	} else {
-		progress.inPlace = progress.inPlace && !o.env.StdoutTerminal
+		progress.inPlace = progress.inPlace && !o.Env.StdoutTerminal
 		err = export(c.Context(), e)
 		if progress.clear(); err == nil || e.Done.Traces > 0 {
-			o.out.message("%s", progress.describe(e.Done))
+			o.Out.Message("%s", progress.describe(e.Done))
 		}
 	}
 	if err != nil {
 		return err
 	}
-	noteUnsearched(o.out, e.Done.Unsearched)
+	noteUnsearched(o.Out, e.Done.Unsearched)
 	if e.Done.Limited {
-		o.out.message("the export has reached --limit %d; more traces match", o.limit)
+		o.Out.Message("the export has reached --limit %d; more traces match", o.limit)
 	}
 	return partialError(e.Done.Partial, "export", e.Done.Missing...)
 }
@@ -118,11 +119,11 @@ func (o *tracesExportOptions) run(c *cobra.Command, args []string) error {
 func (o *tracesExportOptions) toFile(e *traceclient.Exporter, progress *transferProgress, export func() error) error {
 	partial := o.file + partialSuffix
 	if _, err := os.Lstat(o.file); err == nil {
-		return usageError("%s exists; remove it or choose another --file", o.file)
+		return cli.UsageError("%s exists; remove it or choose another --file", o.file)
 	}
 	file, err := os.OpenFile(partial, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if errors.Is(err, fs.ErrExist) {
-		return usageError("%s exists from an earlier export; remove it or choose another --file", partial)
+		return cli.UsageError("%s exists from an earlier export; remove it or choose another --file", partial)
 	} else if err != nil {
 		return err
 	}
@@ -135,10 +136,10 @@ func (o *tracesExportOptions) toFile(e *traceclient.Exporter, progress *transfer
 	case e.Done.Traces == 0:
 		err = errors.Join(err, os.Remove(partial))
 	default:
-		o.out.message("%s to %s", progress.describe(e.Done), partial)
+		o.Out.Message("%s to %s", progress.describe(e.Done), partial)
 	}
 	if err != nil {
 		return err
 	}
-	return o.out.print(document.TraceTransfer(e.Done))
+	return o.Out.Print(document.TraceTransfer(e.Done))
 }

@@ -1,10 +1,11 @@
-package command
+package traces
 
 import (
 	"cmp"
 	"context"
 
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/internal/support/clock"
 	"github.com/ringctl/ringctl/internal/tracing/explore"
 	"github.com/ringctl/ringctl/internal/tracing/traceclient"
@@ -17,40 +18,40 @@ func (o *tracesSearchOptions) followSearch(
 ) error {
 	follower, err := explore.NewFollower(explore.FollowRequest{Query: s.Query, Start: s.Start, Spans: s.Spans})
 	if err != nil {
-		return usageError("%w", err)
+		return cli.UsageError("%w", err)
 	}
-	found, err := follower.Next(ctx, api, o.env.Now())
+	found, err := follower.Next(ctx, api, o.Env.Now())
 	if err != nil {
 		return err
 	}
 	found.KeepLast(s.Limit)
-	o.out.notes("following new traces; press Ctrl-C to stop")
-	ctx, cancel := withLimit(ctx, o.followFor)
+	o.Out.Notes("following new traces; press Ctrl-C to stop")
+	ctx, cancel := cli.WithLimit(ctx, o.followFor)
 	defer cancel()
 	printed, missing := false, ""
 	for {
 		if err == nil && len(found.Traces) > 0 {
 			within := explore.Range{Start: found.Start, End: found.End}
 			if err := explore.ResolveFields(ctx, api, s.Query, within, found.Spans); err != nil {
-				o.out.once("warning: a column may have the values of several scopes: %v", err)
+				o.Out.Once("warning: a column may have the values of several scopes: %v", err)
 			}
 			page := &traceclient.Results{Query: s.Query, Start: found.Start, End: found.End, Traces: found.Traces,
 				Spans: found.Spans, Partial: found.Partial, Missing: found.Missing}
 			d := o.document(page, fields)
 			d.Table.Continues = true
-			if err := o.out.printNext(d, printed); err != nil {
+			if err := o.Out.PrintNext(d, printed); err != nil {
 				return err
 			}
 			printed = true
 		}
 		if err == nil && found.Partial {
 			missing = found.Missing
-			o.out.once("warning: the result is partial; missing: %s", missing)
+			o.Out.Once("warning: the result is partial; missing: %s", missing)
 		}
 		if clock.Sleep(ctx, explore.FollowInterval) != nil {
 			break
 		}
-		next, failed := follower.Next(ctx, api, o.env.Now())
+		next, failed := follower.Next(ctx, api, o.Env.Now())
 		if ctx.Err() != nil {
 			break
 		}
@@ -59,8 +60,8 @@ func (o *tracesSearchOptions) followSearch(
 			return err
 		}
 		if err != nil {
-			o.out.once("warning: a search failed, and is repeated: %v", err)
+			o.Out.Once("warning: a search failed, and is repeated: %v", err)
 		}
 	}
-	return cmp.Or(endOfWatch(ctx), err, partialError(missing != "", "result", missing))
+	return cmp.Or(cli.EndOfWatch(ctx), err, partialError(missing != "", "result", missing))
 }

@@ -1,4 +1,4 @@
-package command
+package traces
 
 import (
 	"context"
@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/internal/tracing/explore"
@@ -16,12 +17,12 @@ import (
 
 // tracesGetOptions are the flags of ringctl traces get.
 type tracesGetOptions struct {
-	traceOptions
+	Options
 	linksWithin time.Duration
 }
 
-func newTracesGetCommand(f *factory) *cobra.Command {
-	o := tracesGetOptions{traceOptions: traceOptions{factory: f}}
+func newTracesGetCommand(f *cli.Factory) *cobra.Command {
+	o := tracesGetOptions{Options: Options{Factory: f}}
 	c := &cobra.Command{
 		Use:   "get TRACE_ID",
 		Short: "Show a trace as a waterfall",
@@ -36,7 +37,7 @@ terminal; ringctl traces export writes a trace unchanged. The exit code is 4 if 
 		RunE:    func(c *cobra.Command, args []string) error { return o.run(c.Context(), args[0]) },
 	}
 	o.addFlags(c.Flags())
-	c.Flags().Var(durationValue(&o.linksWithin, explore.LinksWithin), "links-within",
+	c.Flags().Var(cli.DurationValue(&o.linksWithin, explore.LinksWithin), "links-within",
 		"search this long before and after the trace for links to it; 0 turns the search off")
 	return c
 }
@@ -44,9 +45,9 @@ terminal; ringctl traces export writes a trace unchanged. The exit code is 4 if 
 func (o *tracesGetOptions) run(ctx context.Context, text string) error {
 	id, err := trace.ParseID(text)
 	if err != nil {
-		return usageError("%w", err)
+		return cli.UsageError("%w", err)
 	}
-	api, err := o.api(ctx)
+	api, err := o.API(ctx)
 	if err != nil {
 		return err
 	}
@@ -56,28 +57,28 @@ func (o *tracesGetOptions) run(ctx context.Context, text string) error {
 		return err
 	}
 	links, d := explore.Links(ctx, api, tree, o.linksWithin), document.Trace(tree, o.traceLayout())
-	d.Data = linkedTrace{*tree, links}
-	if err := o.out.print(d); err != nil {
+	d.Data = LinkedTrace{*tree, links}
+	if err := o.Out.Print(d); err != nil {
 		return err
 	}
-	if o.out.format.ForPeople() && len(links.Outgoing)+len(links.Incoming) > 0 {
-		fmt.Fprintln(o.env.Stdout)
-		if err := o.out.print(linksTable(links)); err != nil {
+	if o.Out.Format.ForPeople() && len(links.Outgoing)+len(links.Incoming) > 0 {
+		fmt.Fprintln(o.Env.Stdout)
+		if err := o.Out.Print(linksTable(links)); err != nil {
 			return err
 		}
 	}
-	o.out.notes(document.TraceNotes(tree, o.traceLayout())...)
+	o.Out.Notes(document.TraceNotes(tree, o.traceLayout())...)
 	if links.More {
-		o.out.notes("more spans link to this trace; list them with ringctl traces search '" + links.Query + "'")
+		o.Out.Notes("more spans link to this trace; list them with ringctl traces search '" + links.Query + "'")
 	}
 	if links.Partial { // the trace itself is complete, so the exit code stays 0
-		o.out.message("warning: links to this trace may be missing: %s", links.Missing)
+		o.Out.Message("warning: links to this trace may be missing: %s", links.Missing)
 	}
 	return partialError(tree.Partial, "trace", tree.Missing)
 }
 
-// linkedTrace is the data of ringctl traces get.
-type linkedTrace struct {
+// LinkedTrace is the data of ringctl traces get.
+type LinkedTrace struct {
 	tracetree.Trace
 	Links *explore.LinkList `json:"links"`
 }
@@ -96,16 +97,16 @@ func linksTable(links *explore.LinkList) *render.Document {
 }
 
 // getTraces reads the traces that arguments name. It checks all IDs before it connects.
-func (o *traceOptions) getTraces(ctx context.Context, args []string) (trees []*tracetree.Trace, _ error) {
+func (o *Options) getTraces(ctx context.Context, args []string) (trees []*tracetree.Trace, _ error) {
 	var ids []trace.ID
 	for _, arg := range args {
 		id, err := trace.ParseID(arg)
 		if err != nil {
-			return nil, usageError("%w", err)
+			return nil, cli.UsageError("%w", err)
 		}
 		ids = append(ids, id)
 	}
-	api, err := o.api(ctx)
+	api, err := o.API(ctx)
 	if err != nil {
 		return nil, err
 	}

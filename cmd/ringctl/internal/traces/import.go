@@ -1,4 +1,4 @@
-package command
+package traces
 
 import (
 	"context"
@@ -13,6 +13,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/internal/support/humanize"
 	"github.com/ringctl/ringctl/internal/tracing/traceclient"
 	"github.com/ringctl/ringctl/internal/tracing/tracefile"
@@ -20,13 +21,13 @@ import (
 
 // tracesImportOptions are the flags of ringctl traces import.
 type tracesImportOptions struct {
-	traceOptions
+	Options
 	dryRun bool
 	noted  map[string]bool // files whose other signals were mentioned; each is read twice
 }
 
-func newTracesImportCommand(f *factory) *cobra.Command {
-	o := tracesImportOptions{traceOptions: traceOptions{factory: f}, noted: map[string]bool{}}
+func newTracesImportCommand(f *cli.Factory) *cobra.Command {
+	o := tracesImportOptions{Options: Options{Factory: f}, noted: map[string]bool{}}
 	c := &cobra.Command{
 		Use:   "import FILE...",
 		Short: "Send traces from OTLP, Jaeger or Zipkin files",
@@ -42,7 +43,7 @@ If you pass --otlp, pass --api too, or ringctl cannot check deletions and the re
 		Example: "  ringctl traces import errors.jsonl\n  ringctl traces import trace.json --otlp http://localhost:4318 --tenant team-a",
 		RunE:    func(c *cobra.Command, args []string) error { return o.run(c.Context(), args) },
 	}
-	addTraceFlags(c.Flags(), &o.given, "")
+	AddFlags(c.Flags(), &o.Given, "")
 	c.Flags().BoolVar(&o.dryRun, "dry-run", false, "check and count the traces without sending them")
 	return c
 }
@@ -53,10 +54,10 @@ func (o *tracesImportOptions) run(ctx context.Context, files []string) error {
 		if err != nil {
 			return err
 		}
-		o.out.message("dry run: nothing was sent")
+		o.Out.Message("dry run: nothing was sent")
 		return o.finish(done)
 	}
-	if err := o.checkWritable("import"); err != nil {
+	if err := o.CheckWritable("import"); err != nil {
 		return err
 	}
 	var repeatable []string
@@ -86,9 +87,9 @@ func (o *tracesImportOptions) run(ctx context.Context, files []string) error {
 
 func (o *tracesImportOptions) finish(done traceclient.Transfer) error {
 	if done.Spans == 0 && !done.Partial {
-		return usageError("the input contains no spans")
+		return cli.UsageError("the input contains no spans")
 	}
-	if err := o.out.print(document.TraceTransfer(done)); err != nil {
+	if err := o.Out.Print(document.TraceTransfer(done)); err != nil {
 		return err
 	}
 	return partialError(done.Partial, "import", done.Missing...)
@@ -102,7 +103,7 @@ func (o *tracesImportOptions) send(ctx context.Context, receiver *traceclient.Cl
 	}
 	im := &traceclient.Importer{Client: receiver, Progress: progress.report, Waiting: func(pause time.Duration, why error) {
 		progress.clear()
-		o.out.message("%v; retrying in %s", why, pause)
+		o.Out.Message("%v; retrying in %s", why, pause)
 	}}
 	var err error
 	for i := 0; i < len(files) && err == nil; i++ {
@@ -112,11 +113,11 @@ func (o *tracesImportOptions) send(ctx context.Context, receiver *traceclient.Cl
 		err = im.Flush(ctx)
 	}
 	if progress.clear(); err != nil && receiver != nil && im.Done.Spans > 0 {
-		o.out.message("%s before the import stopped", progress.describe(im.Done))
+		o.Out.Message("%s before the import stopped", progress.describe(im.Done))
 	}
 	if err == nil && receiver != nil && im.Done.Spans > 0 {
 		if err := o.checkKept(ctx, im); err != nil {
-			o.out.message("unknown whether deletions or the retention apply to these traces: %v", err)
+			o.Out.Message("unknown whether deletions or the retention apply to these traces: %v", err)
 		}
 	}
 	return im.Done, err
@@ -125,17 +126,17 @@ func (o *tracesImportOptions) send(ctx context.Context, receiver *traceclient.Cl
 // checkKept compares the import with the deletions and the retention. It uses no query API that may belong to another
 // cluster than the receiver.
 func (o *tracesImportOptions) checkKept(ctx context.Context, im *traceclient.Importer) error {
-	if t, _ := o.settings(); (t.OTLP != "" && t.API == "") || (o.given.OTLP != "" && o.given.API == "") {
+	if t, _ := o.Settings(); (t.OTLP != "" && t.API == "") || (o.Given.OTLP != "" && o.Given.API == "") {
 		return errors.New("no --api was given")
 	}
-	api, err := o.api(ctx)
+	api, err := o.API(ctx)
 	if err != nil {
 		return err
 	}
 	defer api.Close()
 	period, err := im.CheckKept(ctx, api, time.Now())
 	if expired := im.Done.Expired; expired > 0 {
-		o.out.message("warning: the retention of %s will delete %s of this import within minutes; raise "+
+		o.Out.Message("warning: the retention of %s will delete %s of this import within minutes; raise "+
 			"block_retention, or use ringctl traces pin now", humanize.Duration(period), humanize.Count(expired, "trace"))
 	}
 	return err
@@ -143,7 +144,7 @@ func (o *tracesImportOptions) checkKept(ctx context.Context, im *traceclient.Imp
 
 func (o *tracesImportOptions) read(ctx context.Context, im *traceclient.Importer, name string) error {
 	if name == "-" {
-		return o.importFile(ctx, im, "standard input", o.env.Stdin)
+		return o.importFile(ctx, im, "standard input", o.Env.Stdin)
 	}
 	file, err := os.Open(name)
 	if err != nil {
@@ -151,7 +152,7 @@ func (o *tracesImportOptions) read(ctx context.Context, im *traceclient.Importer
 	}
 	defer file.Close() //nolint:errcheck // it is only read
 	if strings.HasSuffix(name, partialSuffix) && im.Client == nil {
-		o.out.message("%s is from an export that was not complete", name)
+		o.Out.Message("%s is from an export that was not complete", name)
 	}
 	return o.importFile(ctx, im, name, file)
 }
@@ -189,7 +190,7 @@ func (o *tracesImportOptions) importFile(ctx context.Context, im *traceclient.Im
 	}
 	if otherSignals > 0 && !o.noted[name] {
 		o.noted[name] = true
-		o.out.message("%s: left out %s of logs, metrics or profiles", name, document.Count(otherSignals, "export"))
+		o.Out.Message("%s: left out %s of logs, metrics or profiles", name, document.Count(otherSignals, "export"))
 	}
 	return nil
 }

@@ -1,4 +1,4 @@
-package command
+package traces
 
 import (
 	"strings"
@@ -7,10 +7,11 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 )
 
-func newTracesLossesCommand(f *factory) *cobra.Command {
-	o := traceOptions{factory: f}
+func newTracesLossesCommand(f *cli.Factory) *cobra.Command {
+	o := Options{Factory: f}
 	c := &cobra.Command{
 		Use:   "losses",
 		Short: "List the spans that tempod has lost with damaged or absent disks",
@@ -19,7 +20,7 @@ Queries about the time between FROM and TO then fail or are marked as partial, f
 loss with 'ringctl traces accept-loss'. An absent disk that was given up stays in the list for 30 days.`,
 		Example: "  ringctl traces losses",
 		RunE: func(c *cobra.Command, _ []string) error {
-			api, err := o.api(c.Context())
+			api, err := o.API(c.Context())
 			if err != nil {
 				return err
 			}
@@ -28,7 +29,7 @@ loss with 'ringctl traces accept-loss'. An absent disk that was given up stays i
 			if err != nil {
 				return err
 			}
-			if err := o.out.print(document.Losses(list)); err != nil || len(list.Missing) == 0 {
+			if err := o.Out.Print(document.Losses(list)); err != nil || len(list.Missing) == 0 {
 				return err
 			}
 			return model.Fail(model.CodeNoView, "losses", "retry when all replicas run",
@@ -39,8 +40,8 @@ loss with 'ringctl traces accept-loss'. An absent disk that was given up stays i
 	return c
 }
 
-func newTracesAcceptLossCommand(f *factory) *cobra.Command {
-	o, reason := traceOptions{factory: f}, ""
+func newTracesAcceptLossCommand(f *cli.Factory) *cobra.Command {
+	o, reason := Options{Factory: f}, ""
 	c := &cobra.Command{
 		Use:   "accept-loss INSTANCE",
 		Short: "Accept that a tempod replica has lost spans",
@@ -50,12 +51,12 @@ of tempod's ring_admin.token_file, or a token with admin access to all tenants.`
 		Example: `  ringctl traces accept-loss tempod-0 --reason "disk replaced" --token-file admin-token`,
 		RunE: func(c *cobra.Command, args []string) error {
 			if strings.TrimSpace(reason) == "" {
-				return usageError("--reason is required")
+				return cli.UsageError("--reason is required")
 			}
-			if err := o.checkWritable("accept-loss"); err != nil {
+			if err := o.CheckWritable("accept-loss"); err != nil {
 				return err
 			}
-			api, err := o.api(c.Context())
+			api, err := o.API(c.Context())
 			if err != nil {
 				return err
 			}
@@ -65,8 +66,8 @@ of tempod's ring_admin.token_file, or a token with admin access to all tenants.`
 			if err != nil {
 				return err
 			}
-			o.out.message("accepted this loss; queries over the affected time range succeed again")
-			return o.out.print(document.Losses(list))
+			o.Out.Message("accepted this loss; queries over the affected time range succeed again")
+			return o.Out.Print(document.Losses(list))
 		},
 	}
 	o.addFlags(c.Flags())

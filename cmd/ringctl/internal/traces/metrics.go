@@ -1,4 +1,4 @@
-package command
+package traces
 
 import (
 	"context"
@@ -12,6 +12,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/internal/support/humanize"
 	"github.com/ringctl/ringctl/internal/tracing/explore"
 )
@@ -24,9 +25,9 @@ type tracesMetricsOptions struct {
 	above, below        threshold
 }
 
-func newTracesMetricsCommand(f *factory) *cobra.Command {
+func newTracesMetricsCommand(f *cli.Factory) *cobra.Command {
 	var o tracesMetricsOptions
-	o.factory = f
+	o.Factory = f
 	c := &cobra.Command{
 		Use:   "metrics QUERY",
 		Short: "Compute metrics from spans, and check them against a threshold",
@@ -39,18 +40,18 @@ durations count in seconds. Quantiles are estimates.`,
   ringctl traces metrics '{} | quantile_over_time(duration, .95)' --service checkout --instant --fail-above 800ms`,
 		RunE: func(c *cobra.Command, args []string) error {
 			if c.Flags().Changed("step") && (o.step < time.Second || o.step%time.Second != 0) {
-				return usageError("invalid --step %s: use whole seconds, at least 1s", o.step)
+				return cli.UsageError("invalid --step %s: use whole seconds, at least 1s", o.step)
 			}
 			return o.run(c.Context(), args[0])
 		},
 	}
 	o.addFlags(c, "count only the spans of the service with this `name`")
-	c.Flags().Var(durationValue(&o.step, 0), "step", "time between two values (default: about a 60th of the range)")
+	c.Flags().Var(cli.DurationValue(&o.step, 0), "step", "time between two values (default: about a 60th of the range)")
 	c.Flags().BoolVar(&o.instant, "instant", false, "compute one value per series for the whole range")
 	c.Flags().Var(&o.above, "fail-above", "exit with 1 if a value is above this threshold")
 	c.Flags().Var(&o.below, "fail-below", "exit with 1 if a value is below this threshold")
 	c.Flags().BoolVar(&o.allowEmpty, "allow-empty", false, "let a result without values pass the threshold")
-	return withRules(c, unusedWith("step", "instant"), requires("allow-empty", "fail-above fail-below"))
+	return cli.WithRules(c, cli.UnusedWith("step", "instant"), cli.Requires("allow-empty", "fail-above fail-below"))
 }
 
 func (o *tracesMetricsOptions) run(ctx context.Context, query string) error {
@@ -63,13 +64,13 @@ func (o *tracesMetricsOptions) run(ctx context.Context, query string) error {
 		return err
 	}
 	charts := o.drawsCharts() && !o.instant
-	if err := o.out.print(document.TraceMetrics(m, o.traceLayout(), charts)); err != nil {
+	if err := o.Out.Print(document.TraceMetrics(m, o.traceLayout(), charts)); err != nil {
 		return err
 	}
 	if len(m.Series) == 0 {
-		o.out.notes("no series " + document.RangeNote(m.Coverage, 0))
+		o.Out.Notes("no series " + document.RangeNote(m.Coverage, 0))
 	} else if charts {
-		o.out.notes(document.RangeNote(m.Coverage, m.Step))
+		o.Out.Notes(document.RangeNote(m.Coverage, m.Step))
 	}
 	if m.Partial {
 		return partialError(true, "result", m.Missing)
@@ -102,7 +103,7 @@ func (o *tracesMetricsOptions) check(m *explore.MetricsResult) error {
 		}
 	}
 	if m.Estimated && values > 0 {
-		o.out.message("quantiles are estimates, within 6.25%% on tempod and a factor of 2 on Tempo; " +
+		o.Out.Message("quantiles are estimates, within 6.25%% on tempod and a factor of 2 on Tempo; " +
 			"for an exact gate, count the spans above a duration")
 	}
 	switch {

@@ -1,4 +1,4 @@
-package command
+package traces
 
 import (
 	"errors"
@@ -6,10 +6,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/internal/spans/traceapi"
 )
 
-func newTracesPinCommand(f *factory) *cobra.Command {
+func newTracesPinCommand(f *cli.Factory) *cobra.Command {
 	return withPinChange(f, true, &cobra.Command{
 		Use:   "pin TRACE_ID...",
 		Short: "Keep traces in tempod beyond the retention",
@@ -20,7 +21,7 @@ an admin token.`,
 	})
 }
 
-func newTracesUnpinCommand(f *factory) *cobra.Command {
+func newTracesUnpinCommand(f *cli.Factory) *cobra.Command {
 	return withPinChange(f, false, &cobra.Command{
 		Use:   "unpin TRACE_ID...",
 		Short: "Remove the pins of traces",
@@ -31,19 +32,19 @@ func newTracesUnpinCommand(f *factory) *cobra.Command {
 }
 
 // withPinChange makes a command pin or unpin the traces of its arguments. It prints those that were changed.
-func withPinChange(f *factory, pin bool, c *cobra.Command) *cobra.Command {
-	o, reason := traceOptions{factory: f}, ""
+func withPinChange(f *cli.Factory, pin bool, c *cobra.Command) *cobra.Command {
+	o, reason := Options{Factory: f}, ""
 	o.addFlags(c.Flags())
 	c.Flags().StringVar(&reason, "reason", "", "reason for the change, for the audit logs")
 	c.RunE = func(c *cobra.Command, args []string) (err error) {
 		ids, err := parseTraceIDs(args)
 		if err != nil {
-			return usageError("%w", err)
+			return cli.UsageError("%w", err)
 		}
-		if err := o.checkWritable("pin"); err != nil {
+		if err := o.CheckWritable("pin"); err != nil {
 			return err
 		}
-		api, err := o.api(c.Context())
+		api, err := o.API(c.Context())
 		if err != nil {
 			return err
 		}
@@ -58,21 +59,21 @@ func withPinChange(f *factory, pin bool, c *cobra.Command) *cobra.Command {
 			}
 		}
 		if len(changed) > 0 {
-			errs = append(errs, o.out.print(document.Pins(changed)))
+			errs = append(errs, o.Out.Print(document.Pins(changed)))
 		}
 		return errors.Join(errs...)
 	}
 	return c
 }
 
-func newTracesPinsCommand(f *factory) *cobra.Command {
-	o := traceOptions{factory: f}
+func newTracesPinsCommand(f *cli.Factory) *cobra.Command {
+	o := Options{Factory: f}
 	c := &cobra.Command{
 		Use:     "pins",
 		Short:   "List tempod's pinned traces",
 		Example: "  ringctl traces pins --tenant team-a",
 		RunE: func(c *cobra.Command, _ []string) error {
-			api, err := o.api(c.Context())
+			api, err := o.API(c.Context())
 			if err != nil {
 				return err
 			}
@@ -81,7 +82,7 @@ func newTracesPinsCommand(f *factory) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return o.out.print(document.Pins(list.Pins))
+			return o.Out.Print(document.Pins(list.Pins))
 		},
 	}
 	o.addFlags(c.Flags())

@@ -1,10 +1,11 @@
-package command
+package traces
 
 import (
 	"fmt"
 	"time"
 
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/internal/support/humanize"
 	"github.com/ringctl/ringctl/internal/tracing/traceclient"
 )
@@ -12,7 +13,7 @@ import (
 // transferProgress reports an export or import on standard error: in one changing line on a terminal, and otherwise in a new
 // line every few seconds.
 type transferProgress struct {
-	*factory
+	*cli.Factory
 	verb    string
 	total   int64  // bytes; 0 if unknown
 	step    string // follows the counts
@@ -21,8 +22,9 @@ type transferProgress struct {
 	shown   bool // the cursor is at the end of a progress line
 }
 
-func (o *traceOptions) newTransferProgress(verb string) *transferProgress {
-	return &transferProgress{factory: o.factory, verb: verb, last: o.env.Now(), inPlace: o.env.StderrTerminal && o.env.Getenv("TERM") != "dumb"}
+func (o *Options) newTransferProgress(verb string) *transferProgress {
+	return &transferProgress{Factory: o.Factory, verb: verb, last: o.Env.Now(),
+		inPlace: o.Env.StderrTerminal && o.Env.Getenv("TERM") != "dumb"}
 }
 
 func (p *transferProgress) describe(done traceclient.Transfer) string {
@@ -41,27 +43,27 @@ func (p *transferProgress) report(done traceclient.Transfer) {
 
 // show prints a line if it is time for the next one.
 func (p *transferProgress) show(counts func() string) {
-	interval, now := 5*time.Second, p.env.Now()
+	interval, now := 5*time.Second, p.Env.Now()
 	if p.inPlace {
 		interval = 100 * time.Millisecond
 	}
-	if p.out.quiet || now.Sub(p.last) < interval {
+	if p.Out.Quiet || now.Sub(p.last) < interval {
 		return
 	}
 	p.last = now
 	line := counts() + p.step
 	if !p.inPlace {
-		p.out.message("%s", line)
+		p.Out.Message("%s", line)
 		return
 	}
-	fmt.Fprint(p.env.Stderr, "\r\x1b[K"+line)
+	fmt.Fprint(p.Env.Stderr, "\r\x1b[K"+line)
 	p.shown = true
 }
 
 // clear removes the progress line before other output.
 func (p *transferProgress) clear() {
 	if p.shown {
-		fmt.Fprint(p.env.Stderr, "\r\x1b[K")
+		fmt.Fprint(p.Env.Stderr, "\r\x1b[K")
 		p.shown = false
 	}
 }

@@ -1,4 +1,4 @@
-package command
+package traces
 
 import (
 	"context"
@@ -9,6 +9,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/internal/support/humanize"
@@ -47,7 +48,7 @@ func (v sinceValue) String() string { return v.since.String() }
 func (v sinceValue) Set(text string) error {
 	_, notDuration := humanize.ParseDuration(text)
 	if _, notTime := humanize.ParseTime(text, time.Now().UTC()); notDuration == nil || notTime != nil {
-		return durationValue(&v.since, v.since).Set(text)
+		return cli.DurationValue(&v.since, v.since).Set(text)
 	}
 	v.start = text
 	return nil
@@ -59,10 +60,10 @@ func (o *searchOptions) search(query string, now time.Time) (s traceclient.Searc
 		if text == "" {
 			return fallback, nil
 		}
-		return parseTime(flag, text, now)
+		return cli.ParseTime(flag, text, now)
 	}
 	if s.Query = query; strings.TrimSpace(query) == "" {
-		return s, usageError("the query is empty; {} selects all traces")
+		return s, cli.UsageError("the query is empty; {} selects all traces")
 	}
 	if s.End, err = parse("end", o.end, now.Truncate(time.Second).Add(time.Second)); err != nil {
 		return s, err
@@ -71,7 +72,8 @@ func (o *searchOptions) search(query string, now time.Time) (s traceclient.Searc
 		return s, err
 	}
 	if !s.Start.Before(s.End) || s.Start.Unix() < 0 {
-		return s, usageError("invalid range from %s to %s", s.Start.UTC().Format(time.RFC3339), s.End.UTC().Format(time.RFC3339))
+		return s, cli.UsageError("invalid range from %s to %s", s.Start.UTC().Format(time.RFC3339),
+			s.End.UTC().Format(time.RFC3339))
 	}
 	return s, nil
 }
@@ -84,7 +86,7 @@ func addOrderFlag(c *cobra.Command, order *string, usage string) {
 
 // tracesSearchOptions are the flags of ringctl traces search.
 type tracesSearchOptions struct {
-	traceOptions
+	Options
 	within                 searchOptions
 	limit, spans           int
 	order, cursor, service string
@@ -93,8 +95,8 @@ type tracesSearchOptions struct {
 	followFor              time.Duration
 }
 
-func newTracesSearchCommand(f *factory) *cobra.Command {
-	o := tracesSearchOptions{traceOptions: traceOptions{factory: f}}
+func newTracesSearchCommand(f *cli.Factory) *cobra.Command {
+	o := tracesSearchOptions{Options: Options{Factory: f}}
 	c := &cobra.Command{
 		Use:   "search [QUERY|TRACE_ID]",
 		Short: "List the traces that match a TraceQL query",
@@ -116,13 +118,13 @@ json it prints one document per line.`,
   ringctl traces search '{ duration > 2s }' --follow
   ringctl traces search --api http://localhost:3200 --tenant team-a -o json`,
 		RunE: func(c *cobra.Command, args []string) error {
-			if id, err := trace.ParseID(first(args)); err == nil {
+			if id, err := trace.ParseID(cli.First(args)); err == nil {
 				const flags = "since start end limit order cursor service environment service-namespace spans follow"
-				if flag := firstGiven(c, flags); flag != "" {
-					return usageError("--%s has no effect with a trace ID", flag)
+				if flag := cli.FirstGiven(c, flags); flag != "" {
+					return cli.UsageError("--%s has no effect with a trace ID", flag)
 				}
-				o.out.message("this is a trace ID, so this runs ringctl traces get %s", id)
-				get := tracesGetOptions{traceOptions: o.traceOptions, linksWithin: explore.LinksWithin}
+				o.Out.Message("this is a trace ID, so this runs ringctl traces get %s", id)
+				get := tracesGetOptions{Options: o.Options, linksWithin: explore.LinksWithin}
 				return get.run(c.Context(), args[0])
 			}
 			if ids, _ := parseTraceIDs(args); len(ids) > 0 {
@@ -133,7 +135,7 @@ json it prints one document per line.`,
 				args = []string{"{ " + strings.Join(conditions, " || ") + " }"}
 			}
 			if c.Flags().Changed("spans") && (o.spans < 1 || o.spans > maxListedSpans) {
-				return usageError("invalid --spans %d: use a number from 1 to %d", o.spans, maxListedSpans)
+				return cli.UsageError("invalid --spans %d: use a number from 1 to %d", o.spans, maxListedSpans)
 			}
 			return o.run(c.Context(), append(args, "{}")[0], c.Flags().Changed("since") && o.within.start == "")
 		},
@@ -148,8 +150,9 @@ json it prints one document per line.`,
 	c.Flags().StringVar(&o.cursor, "cursor", "", "continue an ordered search after the page that printed this `cursor`")
 	c.Flags().BoolVarP(&o.follow, "follow", "f", false,
 		"keep listing new traces; --limit applies only to the traces that already exist")
-	c.Flags().Var(durationValue(&o.followFor, 0), "for", "stop following after this time (default: run until interrupted)")
-	return withRules(c, unusedWith("end order cursor", "follow"), requires("for", "follow"))
+	c.Flags().Var(cli.DurationValue(&o.followFor, 0), "for",
+		"stop following after this time (default: run until interrupted)")
+	return cli.WithRules(c, cli.UnusedWith("end order cursor", "follow"), cli.Requires("for", "follow"))
 }
 
 func (o *tracesSearchOptions) run(ctx context.Context, query string, sinceGiven bool) error {
@@ -159,7 +162,7 @@ func (o *tracesSearchOptions) run(ctx context.Context, query string, sinceGiven 
 	if explore.IsMetrics(query) {
 		return model.Fail(model.CodeUsage, "", "run it with ringctl traces metrics", "this is a metrics query, not a search")
 	}
-	s, err := o.within.search(query, o.env.Now())
+	s, err := o.within.search(query, o.Env.Now())
 	if err != nil {
 		return err
 	}
@@ -168,7 +171,7 @@ func (o *tracesSearchOptions) run(ctx context.Context, query string, sinceGiven 
 		s.Query, err = explore.WithPlace(s.Query, o.place)
 	}
 	if err != nil {
-		return usageError("%w", err)
+		return cli.UsageError("%w", err)
 	}
 	s.Limit, s.Order, s.Cursor, s.Spans = o.limit, o.order, o.cursor, o.spans
 	if o.spans > 0 {
@@ -177,7 +180,7 @@ func (o *tracesSearchOptions) run(ctx context.Context, query string, sinceGiven 
 	if err := o.checkCursor(s, sinceGiven); err != nil {
 		return err
 	}
-	api, err := o.api(ctx)
+	api, err := o.API(ctx)
 	if err != nil {
 		return err
 	}
@@ -192,16 +195,16 @@ func (o *tracesSearchOptions) run(ctx context.Context, query string, sinceGiven 
 	if err != nil {
 		return err
 	}
-	if err := o.out.print(o.document(found, explore.SelectedFields(query))); err != nil {
+	if err := o.Out.Print(o.document(found, explore.SelectedFields(query))); err != nil {
 		return err
 	}
 	switch {
 	case found.NextCursor != "":
-		o.out.message("more traces may follow; continue with --cursor %s", found.NextCursor)
+		o.Out.Message("more traces may follow; continue with --cursor %s", found.NextCursor)
 	case found.More:
-		o.out.message("the result has reached --limit %d; more traces may match", o.limit)
+		o.Out.Message("the result has reached --limit %d; more traces may match", o.limit)
 	case len(found.Traces) == 0:
-		o.out.notes("no trace matches from " + found.Start.Format(time.RFC3339) + " to " + found.End.Format(time.RFC3339))
+		o.Out.Notes("no trace matches from " + found.Start.Format(time.RFC3339) + " to " + found.End.Format(time.RFC3339))
 	}
 	return partialError(found.Partial, "result", found.Missing)
 }
@@ -226,7 +229,7 @@ func (o *tracesSearchOptions) checkCursor(s traceclient.Search, sinceGiven bool)
 	differs := func(d time.Duration) bool { return d.Abs() > time.Second } // ranges are rounded to seconds
 	if o.within.start != "" && differs(s.Start.Sub(start)) || o.within.end != "" && differs(s.End.Sub(end)) ||
 		sinceGiven && differs(end.Sub(start)-o.within.since) {
-		return usageError("the cursor continues a search from %s to %s; repeat its range, or pass no range",
+		return cli.UsageError("the cursor continues a search from %s to %s; repeat its range, or pass no range",
 			start.UTC().Format(time.RFC3339), end.UTC().Format(time.RFC3339))
 	}
 	return nil

@@ -1,4 +1,4 @@
-package command
+package traces
 
 import (
 	"context"
@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/internal/tracing/explore"
 )
 
@@ -16,9 +17,9 @@ type tracesServicesOptions struct {
 	limit int
 }
 
-func newTracesServicesCommand(f *factory) *cobra.Command {
+func newTracesServicesCommand(f *cli.Factory) *cobra.Command {
 	var o tracesServicesOptions
-	o.factory = f
+	o.Factory = f
 	c := &cobra.Command{
 		Use:   "services",
 		Short: "List services with their rate, errors and duration",
@@ -33,7 +34,7 @@ names only differ in an ID are one row, such as GET /users/<_>.`,
 	}
 	o.addFlags(c, "list the operations of the service with this `name`")
 	c.Flags().IntVar(&o.limit, "limit", explore.ListedOperations, "largest `number` of operations")
-	return withRules(c, requires("limit", "service"))
+	return cli.WithRules(c, cli.Requires("limit", "service"))
 }
 
 func (o *tracesServicesOptions) run(ctx context.Context) error {
@@ -51,22 +52,22 @@ func (o *tracesServicesOptions) run(ctx context.Context) error {
 		title = "OPERATION"
 		list.KeepFirst(o.limit)
 	}
-	if err := o.out.print(document.TraceServices(list, title, o.traceLayout(), o.drawsCharts())); err != nil {
+	if err := o.Out.Print(document.TraceServices(list, title, o.traceLayout(), o.drawsCharts())); err != nil {
 		return err
 	}
 	for _, row := range list.Rows {
 		if worse := row.Requests.Worse; worse != nil {
-			o.out.notes(row.Name + ": " + worse.String() + " since " + worse.Since.Format(time.RFC3339))
+			o.Out.Notes(row.Name + ": " + worse.String() + " since " + worse.Since.Format(time.RFC3339))
 		}
 	}
 	within := document.RangeNote(list.Coverage, 0)
 	if len(list.Rows) == 0 {
-		o.out.notes("no spans " + within)
+		o.Out.Notes("no spans " + within)
 	} else {
-		o.out.notes(within + "; ringctl traces why shows which service caused a change")
+		o.Out.Notes(within + "; ringctl traces why shows which service caused a change")
 	}
 	if list.Omitted != nil {
-		o.out.message("not listed: %s; raise --limit to see them", list.Omitted)
+		o.Out.Message("not listed: %s; raise --limit to see them", list.Omitted)
 	}
 	o.noteMix(list.Coverage)
 	return partialError(list.Partial, "result", list.Missing)

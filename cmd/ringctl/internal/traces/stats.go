@@ -1,4 +1,4 @@
-package command
+package traces
 
 import (
 	"cmp"
@@ -7,14 +7,15 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/internal/tracing/explore"
 )
 
 // tracesStatsOptions are the flags of ringctl traces stats and diff.
-type tracesStatsOptions struct{ traceOptions }
+type tracesStatsOptions struct{ Options }
 
-func newTracesStatsCommand(f *factory) *cobra.Command {
-	o := tracesStatsOptions{traceOptions{factory: f}}
+func newTracesStatsCommand(f *cli.Factory) *cobra.Command {
+	o := tracesStatsOptions{Options{Factory: f}}
 	c := &cobra.Command{
 		Use:   "stats TRACE_ID",
 		Short: "Show where a trace spent its time",
@@ -29,8 +30,8 @@ their durations, which includes children and parallel work.`,
 	return c
 }
 
-func newTracesDiffCommand(f *factory) *cobra.Command {
-	o := tracesStatsOptions{traceOptions{factory: f}}
+func newTracesDiffCommand(f *cli.Factory) *cobra.Command {
+	o := tracesStatsOptions{Options{Factory: f}}
 	c := &cobra.Command{
 		Use:   "diff TRACE_ID TRACE_ID",
 		Short: "Compare where two traces spent their time",
@@ -52,7 +53,7 @@ func (o *tracesStatsOptions) stats(ctx context.Context, ids []string) error {
 		return err
 	}
 	stats := explore.Stats(trees[0])
-	if err := o.out.print(document.TraceStats(stats, o.traceLayout())); err != nil {
+	if err := o.Out.Print(document.TraceStats(stats, o.traceLayout())); err != nil {
 		return err
 	}
 	return partialError(stats.Partial, "trace", stats.Missing)
@@ -64,10 +65,10 @@ func (o *tracesStatsOptions) diff(ctx context.Context, ids []string) error {
 		return err
 	}
 	diff := explore.Diff(trees[0], trees[1])
-	if err := o.out.print(document.TraceDiff(diff, o.traceLayout())); err != nil {
+	if err := o.Out.Print(document.TraceDiff(diff, o.traceLayout())); err != nil {
 		return err
 	}
-	o.out.notes(document.DiffNote(diff))
+	o.Out.Notes(document.DiffNote(diff))
 	return cmp.Or(partialError(diff.A.Partial, "first trace", diff.A.Missing),
 		partialError(diff.B.Partial, "second trace", diff.B.Missing))
 }

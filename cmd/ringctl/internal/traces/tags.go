@@ -1,4 +1,4 @@
-package command
+package traces
 
 import (
 	"context"
@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/internal/tracing/explore"
 )
 
@@ -16,16 +17,16 @@ type tracesTagsOptions struct {
 	limit int
 }
 
-func newTracesTagsCommand(f *factory) *cobra.Command {
+func newTracesTagsCommand(f *cli.Factory) *cobra.Command {
 	var o tracesTagsOptions
-	o.factory = f
+	o.Factory = f
 	c := &cobra.Command{
 		Use:   "tags [ATTRIBUTE]",
 		Short: "List the attributes of spans, or the values of one",
 		Long:  "List the attributes that spans have, as a query spells them, or the values of one attribute.",
 		Example: `  ringctl traces tags --service checkout
   ringctl traces tags span.http.route --query '{ status = error }'`,
-		RunE: func(c *cobra.Command, args []string) error { return o.run(c.Context(), first(args)) },
+		RunE: func(c *cobra.Command, args []string) error { return o.run(c.Context(), cli.First(args)) },
 	}
 	o.addFlags(c, "read only the spans of the service with this `name`")
 	c.Flags().StringVar(&o.query, "query", "", "read only the spans that match this `condition` in braces")
@@ -44,13 +45,13 @@ func (o *tracesTagsOptions) run(ctx context.Context, attribute string) error {
 	if err != nil {
 		return err
 	}
-	if err := o.out.print(document.TraceTags(list)); err != nil {
+	if err := o.Out.Print(document.TraceTags(list)); err != nil {
 		return err
 	}
 	if list.More {
-		o.out.message("the result has reached --limit %d; there are more", o.limit)
+		o.Out.Message("the result has reached --limit %d; there are more", o.limit)
 	} else if len(list.Tags) == 0 {
-		o.out.notes("nothing was found " + document.RangeNote(list.Coverage, 0))
+		o.Out.Notes("nothing was found " + document.RangeNote(list.Coverage, 0))
 	}
 	return partialError(list.Partial, "result", list.Missing)
 }

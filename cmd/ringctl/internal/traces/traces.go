@@ -1,4 +1,7 @@
-package command
+// Package traces has the commands that search, analyse, move, delete and pin traces.
+//
+// Each command embeds [Options], which finds the query API or the receiver of the cluster.
+package traces
 
 import (
 	"fmt"
@@ -8,11 +11,12 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
-// newTracesCommand groups the commands that work on the traces of tempod or Tempo.
-func newTracesCommand(f *factory) *cobra.Command {
+// NewCommand groups the commands that work on the traces of tempod or Tempo.
+func NewCommand(f *cli.Factory) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "traces",
 		Short: "Search, compare, show, move, delete and pin traces",
@@ -32,10 +36,10 @@ A partial result is printed, names what is missing, and has the exit code 1.`,
 	c.AddCommand(newTracesServicesCommand(f), newTracesCompareCommand(f))
 	c.AddCommand(newTracesMetricsCommand(f), newTracesTagsCommand(f))
 	c.AddCommand(newTracesStatsCommand(f), newTracesDiffCommand(f))
-	return withRules(c,
-		unused("rf zone-aware extend-writes heartbeat-timeout assume-ready lease-store kafka-config"),
-		unusedWith(discoveryFlags, "api otlp"),
-		unusedWith("since", "start"))
+	return cli.WithRules(c,
+		cli.Unused("rf zone-aware extend-writes heartbeat-timeout assume-ready lease-store kafka-config"),
+		cli.UnusedWith(cli.DiscoveryFlags, "api otlp"),
+		cli.UnusedWith("since", "start"))
 }
 
 // tracesOrQuery parses arguments that are trace IDs or one query. It refuses flags of queries together with IDs.
@@ -45,10 +49,10 @@ func tracesOrQuery(c *cobra.Command, args []string, queryFlags string) (ids []tr
 		return nil, args[0], nil
 	}
 	if err != nil {
-		return nil, "", usageError("%w; pass trace IDs, or one query in quotes", err)
+		return nil, "", cli.UsageError("%w; pass trace IDs, or one query in quotes", err)
 	}
-	if flag := firstGiven(c, queryFlags); flag != "" {
-		return nil, "", usageError("--%s requires a query", flag)
+	if flag := cli.FirstGiven(c, queryFlags); flag != "" {
+		return nil, "", cli.UsageError("--%s requires a query", flag)
 	}
 	return ids, "", nil
 }
@@ -72,8 +76,9 @@ func parseTraceIDs(args []string) (ids []trace.ID, _ error) {
 }
 
 // traceLayout returns the layout of tables for the chosen format.
-func (o *traceOptions) traceLayout() document.TraceLayout {
-	return document.TraceLayout{ForPeople: o.out.format.ForPeople(), Wide: o.out.format.Wide(), ASCII: o.env.Getenv("RINGCTL_ASCII") != ""}
+func (o *Options) traceLayout() document.TraceLayout {
+	return document.TraceLayout{ForPeople: o.Out.Format.ForPeople(), Wide: o.Out.Format.Wide(),
+		ASCII: o.Env.Getenv("RINGCTL_ASCII") != ""}
 }
 
 // partialError returns the error that follows a partial result; nil for a complete one.

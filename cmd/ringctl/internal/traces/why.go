@@ -1,4 +1,4 @@
-package command
+package traces
 
 import (
 	"context"
@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/internal/support/shell"
 	"github.com/ringctl/ringctl/internal/tracing/explore"
 )
@@ -18,7 +19,7 @@ type tracesWhyOptions struct {
 	limit int
 }
 
-func newTracesWhyCommand(f *factory) *cobra.Command {
+func newTracesWhyCommand(f *cli.Factory) *cobra.Command {
 	var o tracesWhyOptions
 	c := &cobra.Command{
 		Use:   "why",
@@ -38,7 +39,7 @@ The exit code is 0 whether or not an origin is found.`,
 	return c
 }
 
-func newTracesMapCommand(f *factory) *cobra.Command {
+func newTracesMapCommand(f *cli.Factory) *cobra.Command {
 	var o tracesWhyOptions
 	c := &cobra.Command{
 		Use:   "map",
@@ -56,19 +57,19 @@ busiest service.`,
 	return c
 }
 
-func (o *tracesWhyOptions) addFlags(f *factory, c *cobra.Command, serviceUsage string) {
-	o.factory = f
+func (o *tracesWhyOptions) addFlags(f *cli.Factory, c *cobra.Command, serviceUsage string) {
+	o.Factory = f
 	o.exploreOptions.addFlags(c, serviceUsage)
 	c.Flags().StringVar(&o.at, "at", "", "`time` at which the trouble began, such as 10:00 or 20m (default: find it)")
 }
 
 func (o *tracesWhyOptions) find(ctx context.Context) (*explore.Origins, error) {
-	at, err := parseTime("at", o.at, o.env.Now())
+	at, err := cli.ParseTime("at", o.at, o.Env.Now())
 	if err != nil {
 		return nil, err
 	}
 	return runExplore(ctx, &o.exploreOptions, func(api explore.API, r explore.Range) (*explore.Origins, error) {
-		return explore.Why(ctx, api, explore.WhyRequest{Range: r, At: at, Service: o.service, Now: o.env.Now()})
+		return explore.Why(ctx, api, explore.WhyRequest{Range: r, At: at, Service: o.service, Now: o.Env.Now()})
 	})
 }
 
@@ -77,7 +78,7 @@ func (o *tracesWhyOptions) why(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := o.out.print(document.TraceOrigins(found, o.traceLayout())); err != nil {
+	if err := o.Out.Print(document.TraceOrigins(found, o.traceLayout())); err != nil {
 		return err
 	}
 	if shown := found.Shown(); len(shown) > 0 && shown[0].After.TraceID != "" {
@@ -92,9 +93,9 @@ func (o *tracesWhyOptions) why(ctx context.Context) error {
 				selection += " --" + flag[0] + " " + shell.Quote(flag[1])
 			}
 		}
-		o.out.notes("to look inside, run with the same range: ringctl traces compare " + selection)
+		o.Out.Notes("to look inside, run with the same range: ringctl traces compare " + selection)
 	} else {
-		o.out.notes("searched " + document.RangeNote(found.Coverage, 0) + "; an earlier change needs a longer --since")
+		o.Out.Notes("searched " + document.RangeNote(found.Coverage, 0) + "; an earlier change needs a longer --since")
 	}
 	o.noteMix(found.Coverage)
 	return partialError(found.Partial, "result", found.Missing)
@@ -109,15 +110,15 @@ func (o *tracesWhyOptions) showMap(ctx context.Context) error {
 		return err
 	}
 	near := found.Neighbourhood(o.service, o.limit)
-	if err := o.out.print(document.TraceMap(near, o.traceLayout())); err != nil {
+	if err := o.Out.Print(document.TraceMap(near, o.traceLayout())); err != nil {
 		return err
 	}
 	if len(found.Items) > 0 {
-		o.out.notes(found.Items[0].Summary)
+		o.Out.Notes(found.Items[0].Summary)
 	}
-	o.out.notes("a sample of " + document.Count(found.Traces, "trace") + " " + document.RangeNote(found.Coverage, 0))
+	o.Out.Notes("a sample of " + document.Count(found.Traces, "trace") + " " + document.RangeNote(found.Coverage, 0))
 	if near.Omitted > 0 {
-		o.out.message("not shown: %s; name one with --service, or raise --limit", document.Count(near.Omitted, "service"))
+		o.Out.Message("not shown: %s; name one with --service, or raise --limit", document.Count(near.Omitted, "service"))
 	}
 	o.noteMix(found.Coverage)
 	return partialError(found.Partial, "map", found.Missing)
