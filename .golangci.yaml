@@ -73,7 +73,7 @@ linters:
         text: import 'log'
       # The transport lives until Shutdown, a sealed block as long as the store, and completions have no command's
       # context: none of them ends with the call that began it.
-      - path: internal/cluster/gossip/|client/clienttest/|engine/internal/storage/recent/|cmd/ringctl/command/
+      - path: internal/cluster/gossip/|client/clienttest/|engine/internal/storage/recent/|cmd/ringctl/(command|internal)/
         linters: [contextcheck]
         text: newTransport|write`|seal`|show`|newStatusCommand
       # These start work that outlives the call, or that a closed socket ends.

@@ -30,6 +30,7 @@ type processCluster struct {
 	dir, home string
 	servers   []*server
 	flags     []string // of ringctl, to select the cluster
+	variables []string // of ringctl, for the settings that only some commands use
 }
 
 // server is a tempod process.
@@ -73,7 +74,9 @@ func startProcesses(t *testing.T) *processCluster {
 		l.add("live-store", "live-store-"+zone+"-1", zone)
 	}
 	l.add("distributor", "distributor", "a")
-	l.flags = []string{"--seeds", l.server("distributor").addrs["gossip"] + "," + l.server("ingester-a").addrs["gossip"], "--label", "test", "--heartbeat-timeout", "16s", "--rf", "3"}
+	seeds := l.server("distributor").addrs["gossip"] + "," + l.server("ingester-a").addrs["gossip"]
+	l.flags = []string{"--seeds", seeds, "--label", "test"}
+	l.variables = []string{"RINGCTL_HEARTBEAT_TIMEOUT=16s", "RINGCTL_RF=3"}
 	l.ringctl(0, "wait", "--for=members=3", "--ring=ingester", "--max=2m", "--interval=500ms")
 	l.ringctl(0, "wait", "--for=members=6", "--ring=live-store", "--max=2m", "--interval=500ms")
 	l.ringctl(0, "wait", "--for=partition/0=ACTIVE", "--for=partition/1=ACTIVE", "--max=2m", "--interval=500ms")
@@ -173,6 +176,7 @@ func (l *processCluster) server(name string) *server {
 func (l *processCluster) command(args ...string) *exec.Cmd {
 	cmd := exec.Command(program(l.t, "ringctl"), append(slices.Clone(l.flags), args...)...)
 	cmd.Env = []string{"HOME=" + l.home, "PATH=" + os.Getenv("PATH"), "TERM=xterm-256color"}
+	cmd.Env = append(cmd.Env, l.variables...)
 	return cmd
 }
 
