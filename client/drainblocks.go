@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -67,7 +68,7 @@ func (j *drainJudge) judgeBlocks(ctx context.Context, req DrainRequest, s *Drain
 // checkOwners reads from the owners of a tempod partition whether they have data that is in no block.
 func (j *drainJudge) checkOwners(ctx context.Context, req DrainRequest, s *DrainStatus, v *model.Snapshot) (proofs,
 	waiting []string) {
-	urls, confirmed := slices.Clone(req.OwnerURLs), len(req.OwnerURLs) > 0
+	confirmed := len(req.OwnerURLs) > 0
 	var uploading []string
 	var most int64
 	instances, ok := v.Ring(s.ownerRing)
@@ -76,16 +77,14 @@ func (j *drainJudge) checkOwners(ctx context.Context, req DrainRequest, s *Drain
 		if !registered {
 			continue
 		}
-		switch p := in.Process(); {
-		case p == nil && hasRecordedUpload(in, s.Since):
+		switch report := cmp.Or(in.Process(), new(model.Process)).Report; {
+		case report == nil && hasRecordedUpload(in, s.Since):
 			confirmed = true
-		case p == nil && len(req.OwnerURLs) == 0 && !req.Force:
+		case report == nil && len(req.OwnerURLs) == 0 && !req.Force:
 			waiting = append(waiting, fmt.Sprintf("%s cannot confirm it (%s)", in.ID, in.Evidence))
-		case p == nil:
-		case p.Report == nil: // an older version
-			urls, confirmed = append(urls, p.URL), true
-		case p.Report.NotUploaded > 0:
-			uploading, most = append(uploading, in.ID), max(most, p.Report.NotUploaded)
+		case report == nil:
+		case report.NotUploaded > 0:
+			uploading, most = append(uploading, in.ID), max(most, report.NotUploaded)
 		default:
 			confirmed = true
 		}
@@ -93,7 +92,7 @@ func (j *drainJudge) checkOwners(ctx context.Context, req DrainRequest, s *Drain
 	if len(uploading) > 0 {
 		waiting = append(waiting, describeUploads(uploading, most))
 	}
-	for _, base := range urls {
+	for _, base := range req.OwnerURLs {
 		if why := j.unflushedData(ctx, base, s); why != "" {
 			waiting = append(waiting, why)
 		}

@@ -108,14 +108,15 @@ func (r *planViews) leaseChecks(finder *leases.Finder, work string) []Check {
 
 // tempodChecks checks that all processes respond and can follow a job.
 func (r *planViews) tempodChecks() []Check {
-	var old []string
+	var foreign []string
 	for _, p := range r.Probes().Processes {
-		if p.Report == nil || p.Report.Ingesters == nil {
-			old = append(old, p.Name)
+		if p.Report == nil {
+			foreign = append(foreign, p.Name)
 		}
 	}
-	if len(old) > 0 {
-		return []Check{{Name: "version", Level: Block, Text: "upgrade these processes first, because they would not follow the change: " + model.JoinSome(old)}}
+	if len(foreign) > 0 {
+		return []Check{{Name: "processes", Level: Block,
+			Text: "these processes are not tempod, so they would not follow the change: " + model.JoinSome(foreign)}}
 	}
 	if silent := r.Silent(); silent != "" {
 		return []Check{{Name: "processes", Level: Refuse, Text: silent}}

@@ -11,7 +11,6 @@ import (
 )
 
 // LoadMeter returns a new meter, which reads the load of instances and tenants from the metrics of the processes.
-// Not for use outside this module.
 func (c *Client) LoadMeter() *load.Meter {
 	return &load.Meter{Open: c.openPage, Overrides: c.prober.Overrides}
 }

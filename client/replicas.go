@@ -31,7 +31,8 @@ type ReplicaStatus struct {
 	SecondsUntilCopy int64 `json:"secondsUntilCopy,omitempty"`
 }
 
-// SpansLeft returns about how many spans the replica has yet to copy. Earlier releases report only Missing.
+// SpansLeft returns about how many spans the replica has yet to copy. Left counts only those of a restart or a
+// change of the ring, so Missing can be larger.
 func (r ReplicaStatus) SpansLeft() int64 { return max(r.Left, r.Missing) }
 
 // TimeLeft describes how long the replica will copy, or wait before it copies. It is "" if that is not known.

@@ -80,7 +80,7 @@ func viewOf(all []process, from int) *model.Snapshot {
 			}
 		case "full":
 			report.CannotStore = map[string]string{"ingester": "no space left on device"}
-		case "unchecked": // an earlier version
+		case "unchecked":
 			report.Checks = nil
 		case "leaving":
 			entry.State = ring.Leaving

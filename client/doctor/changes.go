@@ -225,7 +225,7 @@ func (p *diagnosis) obstacle() string {
 	unknown := model.Silent(p.views)
 	for _, process := range p.processes() {
 		if phasesOf(process) == nil {
-			unknown = append(unknown, process.DisplayName()+" (upgrade it)")
+			unknown = append(unknown, process.DisplayName())
 		}
 	}
 	if len(unknown) > 0 {

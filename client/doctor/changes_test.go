@@ -36,7 +36,7 @@ func TestPhasesOfAChange(t *testing.T) {
 			"[reads etcd, mirrors to memberlist: node-0 store etcd: node-1, node-2]",
 		"111": "WARNING the next step is safe: set multi.primary: memberlist and multi.secondary: etcd",
 		"11d": "not safe: node-2: ring ingester: the stores differ in x",
-		"11?": "not safe: the phase of node-2 (upgrade it) is unknown",
+		"11?": "not safe: the phase of node-2 is unknown",
 		"122": "not safe: finish", "223": "not safe: finish",
 		"222": "safe: set store: memberlist",
 		"012": "CRITICAL a step was skipped", "133": "CRITICAL", "003": "CRITICAL",

@@ -45,7 +45,6 @@ type Options struct {
 	// SpanLog describes the Kafka topic and its consumers. Nil without the Kafka write path.
 	SpanLog *ringapi.SpanLog
 	// Load is a measurement of the cluster. Without one, the rules about load find only refused tenants.
-	// Not for use outside this module.
 	Load *load.Report
 	// Ungrouped keeps the warnings that repeat the state of a failed process for each of its rings.
 	Ungrouped bool

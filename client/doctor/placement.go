@@ -3,7 +3,6 @@ package doctor
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 
 	"github.com/ringctl/ringctl/client/model"
@@ -17,9 +16,7 @@ type factors struct {
 	published map[int]bool // by ingesters
 	all       map[int]bool
 	inForce   int // the highest published one; 0 if there is none
-	// earlier has the processes of earlier releases by their factor, and copying the ingesters that know of spans with
-	// too few copies.
-	earlier map[int][]string
+	// copying has the ingesters that know of spans with too few copies.
 	copying []string
 }
 
@@ -36,9 +33,7 @@ func runsAny(process *model.Process, components ...string) bool {
 }
 
 func factorsOf(of *model.Ring, processes []*model.Process) *factors {
-	f := &factors{
-		byPhase: map[string][]string{}, published: map[int]bool{}, all: map[int]bool{}, earlier: map[int][]string{},
-	}
+	f := &factors{byPhase: map[string][]string{}, published: map[int]bool{}, all: map[int]bool{}}
 	for n := range of.Instances {
 		if factor := int(of.Instances[n].Versions[ring.MarkFactor]); factor > 0 {
 			f.published[factor], f.inForce = true, max(f.inForce, factor)
@@ -48,12 +43,7 @@ func factorsOf(of *model.Ring, processes []*model.Process) *factors {
 	for _, process := range processes {
 		name, placement := process.DisplayName(), placementOf(process)
 		switch {
-		case !runsAny(process, "distributor", "querier", "ingester"):
-		case placement == nil:
-			if factor, _ := process.Config.Ring(of.Key)["replication_factor"].(int); factor > 0 {
-				f.earlier[factor] = append(f.earlier[factor], name)
-				f.add(factor, ", earlier release", name)
-			}
+		case !runsAny(process, "distributor", "querier", "ingester"), placement == nil:
 		case !process.Runs("ingester"):
 			f.add(placement.Factor, ", follows the ingesters", name)
 		case placement.FewestCopies > 0 && placement.FewestCopies <= f.inForce/2 && len(of.Instances) > 1:
@@ -95,14 +85,7 @@ func factorChange(p *diagnosis, r Rule) {
 		return
 	}
 	finding := Finding{Ring: of.Name, Evidence: listPhases(f.byPhase)}
-	ownFactor := slices.ContainsFunc(slices.Collect(maps.Keys(f.earlier)), func(n int) bool { return n != f.inForce })
 	switch obstacle := p.obstacle(); {
-	case ownFactor:
-		finding.Severity = model.Critical
-		finding.Cause = "processes of an earlier release use their own replication_factor, so counts may be wrong: " +
-			"give all processes the same replication_factor, and upgrade before you change it"
-	case len(f.earlier) > 0:
-		finding.Cause = "the next step is not safe: first upgrade " + model.JoinSome(f.earlier[f.inForce])
 	case obstacle != "":
 		finding.Cause = "the next step is not safe: " + obstacle
 	case len(f.copying) > 0:

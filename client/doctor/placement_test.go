@@ -55,20 +55,14 @@ func placementFindings(t *testing.T, factors string, edit func(*ringapi.Node)) s
 }
 
 func TestChangesOfThePlacement(t *testing.T) {
-	earlier := func(n *ringapi.Node) {
-		n.Phases.Placement, n.Settings = nil, "ingester: {lifecycler: {ring: {replication_factor: 3}}}"
-	}
 	for _, c := range []struct {
 		factors string
 		edit    func(*ringapi.Node)
 		want    string
 	}{
 		{"333", nil, "found:."},
-		{"330", earlier, "found:."},
 		{"133", nil, "use 3 as long as one ingester has it [replication_factor 1: node-0 replication_factor 3: node-1,"},
 		{"333", func(n *ringapi.Node) { n.Phases.Placement.FewestCopies = 1 }, "not safe: wait for node-2"},
-		{"130", earlier, "not safe: first upgrade node-2"},
-		{"110", earlier, "CRITICAL processes of an earlier release"},
 		{"110", func(n *ringapi.Node) { n.Roles, n.Phases.Placement.Factor = []string{"querier"}, 3 }, "drain one ingester"},
 		{"333", func(n *ringapi.Node) { n.Phases.Placement.Shards = "2" },
 			"the same tenant_shard_size for each tenant [version 1: node-0, node-1 version 2: node-2]"},

@@ -90,11 +90,8 @@ func (r *reported) add(process *Process, key string) {
 		return
 	}
 	block, native := process.Config.Ring(key), product.Named(process.Product).Native
-	if native && (block["replication_factor"] == 0 || block["single_copy_alone"] == true) {
+	if native && block["single_copy_alone"] == true {
 		r.singleCopyAlone = true
-		if p.ReplicationFactor == 0 { // older versions report their default as 0
-			p.ReplicationFactor = defaultReplicationFactor
-		}
 	}
 	if p.ReplicationFactor > 0 {
 		r.factors = including(r.factors, p.ReplicationFactor)

@@ -70,7 +70,7 @@ func (g *Guard) Halt() string {
 	if g.Unflushed == "" {
 		return ""
 	}
-	// Earlier releases store no reason, because they have only this one.
+	// A halt stays in the cluster until a user resumes the guard. One that is stored without a reason had this one.
 	return UnconfirmedText("pod "+g.Unflushed, cmp.Or(g.UnflushedReason, "it has used up its grace period")) +
 		"; check that the bucket accepts uploads, then run ringctl guard resume"
 }

@@ -181,11 +181,10 @@ func (h *Handover) Text() string {
 	return subject + ": " + h.Waits
 }
 
-// Handovers returns those that the guard carries out: none if it is off or gone. A guard of an earlier release has no
-// heartbeat, so there, one that it has not stored for an hour is left out.
+// Handovers returns those that the guard carries out: none if it is off or gone.
 func (s *Snapshot) Handovers() []Handover {
-	abandoned := func(h Handover) bool {
-		return s.Guard().inactive() || (s.Guard() == nil && s.At.Sub(h.At) > refusalLife)
+	if !s.Guard().Acts() {
+		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(s.Probes().Handovers), abandoned)
+	return slices.Clone(s.Probes().Handovers)
 }

@@ -136,7 +136,7 @@ func (s *Snapshot) returningEmpty(r *Ring, ids []string, uploads bool) (*product
 			return false
 		}
 		config := cmp.Or(i.process, other).Config
-		_, shown := storage.Flushes[0].Holds(config) // not by earlier releases of tempod, whose chart sets it
+		_, shown := storage.Flushes[0].Holds(config)
 		flushes := flushesItself(storage, config, i.Pod)
 		flushes = flushes || (i.process != nil && i.process.Report != nil && i.process.Report.FlushRequested)
 		return shown && flushes == uploads && !i.Pod.Mounts.keeps(config.Text(storage.Folder))

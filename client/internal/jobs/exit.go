@@ -52,7 +52,8 @@ func Exit(ctx context.Context, n *transport.Network, r *cluster.Views, h *model.
 		case err != nil:
 			return false, model.Fail(model.CodeNoView, "flush "+h.ID, "", "%w", err)
 		case !report.FlushRequested && !h.Final:
-			return false, model.Fail(model.CodeRefused, "flush "+h.ID, "drain it instead", "its version cannot flush on request")
+			return false, model.Fail(model.CodeRefused, "flush "+h.ID, "drain it instead",
+				"it has not confirmed that it will upload its data at shutdown")
 		}
 	case exit.Prepare != "":
 		err := call(ctx, n, p, h.ID, exit.Prepare)
@@ -204,7 +205,7 @@ func call(ctx context.Context, n *transport.Network, p *model.Process, id, reque
 	case err != nil:
 		return model.Fail(model.CodeNoView, "drain "+id, "", "%w", transport.Printable(err))
 	case status/100 != 2:
-		return model.Fail(model.CodeRefused, "drain "+id, "older versions lack this endpoint",
+		return model.Fail(model.CodeRefused, "drain "+id, "older versions of the product lack this endpoint",
 			"%s: status %d: %s", request, status, transport.OneLine(text))
 	}
 	return nil

@@ -63,20 +63,12 @@ func (pr *Prober) identify(ctx context.Context, base string) (*model.Process, er
 	if err != nil {
 		return nil, err
 	}
-	p := &model.Process{Name: base, URL: base, Product: productOf(cfg), Config: cfg,
-		Roles: strings.Fields(strings.ReplaceAll(cfg.Text("target"), ",", " "))}
-	if !product.Named(p.Product).Native {
-		return p, nil
+	name := productOf(cfg)
+	if product.Named(name).Native {
+		return pr.readTempod(ctx, base)
 	}
-	if described, err := pr.readTempod(ctx, base); err == nil {
-		return described, nil
-	}
-	var rings ringapi.RingList // older versions have their ID only here
-	if err := pr.Net.RingAPI(ctx, base+ringapi.PatternRings, "", &rings); err != nil {
-		return nil, err
-	}
-	p.Instances = []string{rings.Server}
-	return p, nil
+	return &model.Process{Name: base, URL: base, Product: name, Config: cfg,
+		Roles: strings.Fields(strings.ReplaceAll(cfg.Text("target"), ",", " "))}, nil
 }
 
 // notReady returns the reason why a process is not ready; "" if it is. It also reads the clock of the process.

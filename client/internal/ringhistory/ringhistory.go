@@ -136,7 +136,7 @@ func (s *search) stateAt(ctx context.Context, revision int64) (*state, error) {
 	}
 	out := &state{revision: max(revision, written), instances: d.Instances}
 	for id, i := range d.Instances {
-		i.ID = id // older versions leave it empty
+		i.ID = id // older versions of dskit leave it empty
 		d.Instances[id] = i
 		if at := time.Unix(i.Timestamp, 0); at.After(out.at) {
 			out.at = at

@@ -24,7 +24,7 @@ var tempod = Product{
 			Storage: storage("storage.trace.wal.path", "ingester.flush_all_on_shutdown"),
 			Exit:    &nativeExit,
 			Ingesters: &Ingesters{
-				Strategies:    []ring.Strategy{ring.Quorum}, // versions that describe themselves use ring.ZoneMajority
+				Strategies:    []ring.Strategy{ring.Quorum}, // until a process responds; then ring.ZoneMajority
 				StaysInactive: []Condition{{}},              // it uploads while it is LEAVING
 			},
 			Source: "engine/internal/write/distributor/placement.go, engine/internal/read/querier/plan.go",
