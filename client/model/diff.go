@@ -4,10 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
-
-	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 // Difference is one field that differs between two views.
@@ -205,16 +202,6 @@ func (c *comparer) partition(key string, x, y *Partition) {
 	c.field(key, "partition", id, "tokens", strconv.Itoa(x.Tokens), strconv.Itoa(y.Tokens), "")
 }
 
-// AllOwners returns the owners of all partitions, including missing ones, sorted by id.
-func (r *PartitionRing) AllOwners() []Owner {
-	all := slices.Clone(r.Orphans)
-	for i := range r.Partitions {
-		all = append(all, r.Partitions[i].Owners...)
-	}
-	slices.SortFunc(all, func(a, b Owner) int { return strings.Compare(a.ID, b.ID) })
-	return all
-}
-
 // older returns the side with the earlier time.
 func older(a, b time.Time) string {
 	switch {
@@ -225,141 +212,4 @@ func older(a, b time.Time) string {
 	default:
 		return ""
 	}
-}
-
-// FormatTime formats a time as RFC 3339; "-" for the zero time.
-func FormatTime(t time.Time) string {
-	if t.IsZero() {
-		return absent
-	}
-	return t.UTC().Format(time.RFC3339)
-}
-
-// Plural counts a noun: 1 node, 2 nodes.
-func Plural(n int, noun string) string { return humanize.Count(n, noun) }
-
-// Agreement groups the nodes by their view of one key.
-type Agreement struct {
-	Key  string `json:"key"`
-	Name string `json:"name"`
-	// Groups has one entry per distinct hash, largest first. With a single group, all views agree.
-	Groups []ViewGroup `json:"groups"`
-	// Missing are the nodes without the key.
-	Missing []string `json:"missing,omitempty"`
-}
-
-// ViewGroup is a set of nodes with the same view of a key.
-type ViewGroup struct {
-	Hash    string   `json:"hash"`
-	Members []string `json:"members"`
-}
-
-// Agreed reports whether all views have the key and agree about it.
-func (a *Agreement) Agreed() bool { return len(a.Groups) == 1 && len(a.Missing) == 0 }
-
-// Agreements groups the views for each key, sorted by key.
-func Agreements(views []*Snapshot) []Agreement {
-	names := map[string]string{}
-	hash := map[string]map[string]string{} // key -> view -> hash
-	for _, v := range views {
-		for i := range v.Rings {
-			r := &v.Rings[i]
-			names[r.Key] = r.Name
-			addHash(hash, r.Key, v.From, r.Hash)
-		}
-		for i := range v.PartitionRings {
-			r := &v.PartitionRings[i]
-			names[r.Key] = r.Name
-			addHash(hash, r.Key, v.From, r.Hash)
-		}
-	}
-	var out []Agreement
-	for key, of := range hash {
-		a := Agreement{Key: key, Name: names[key]}
-		groups := map[string][]string{}
-		for _, v := range views {
-			if h, ok := of[v.From]; ok {
-				groups[h] = append(groups[h], v.From)
-			} else {
-				a.Missing = append(a.Missing, v.From)
-			}
-		}
-		for h, m := range groups {
-			slices.Sort(m)
-			a.Groups = append(a.Groups, ViewGroup{Hash: h, Members: m})
-		}
-		slices.SortFunc(a.Groups, largestFirst)
-		out = append(out, a)
-	}
-	slices.SortFunc(out, func(a, b Agreement) int { return strings.Compare(a.Key, b.Key) })
-	return out
-}
-
-func addHash(m map[string]map[string]string, key, view, hash string) {
-	if m[key] == nil {
-		m[key] = map[string]string{}
-	}
-	m[key][view] = hash
-}
-
-func largestFirst(a, b ViewGroup) int {
-	if d := len(b.Members) - len(a.Members); d != 0 {
-		return d
-	}
-	return strings.Compare(a.Members[0], b.Members[0])
-}
-
-// Islands groups the nodes that consider each other alive, directly or through others, largest group first. More than one group
-// means that the cluster is split. Only nodes with a view are grouped.
-func Islands(views []*Snapshot) [][]string {
-	alive := map[string]map[string]bool{}
-	for _, v := range views {
-		alive[v.From] = map[string]bool{}
-		for _, n := range v.Nodes {
-			if n.State == "alive" || n.State == "suspect" {
-				alive[v.From][n.Name] = true
-			}
-		}
-	}
-	island := map[string]int{}
-	var out [][]string
-	for _, v := range views {
-		if _, done := island[v.From]; done {
-			continue
-		}
-		n, todo := len(out), []string{v.From}
-		island[v.From] = n
-		var group []string
-		for len(todo) > 0 {
-			at := todo[0]
-			todo, group = todo[1:], append(group, at)
-			for other := range alive {
-				if _, done := island[other]; !done && connected(at, other, alive) {
-					island[other] = n
-					todo = append(todo, other)
-				}
-			}
-		}
-		slices.Sort(group)
-		out = append(out, group)
-	}
-	slices.SortStableFunc(out, func(a, b []string) int { return len(b) - len(a) })
-	return out
-}
-
-// connected reports whether two nodes know each other. Over HTTP the name of a node may be unknown; it is then connected to nodes
-// that know any of the same nodes. Without a list of nodes there is no evidence of a split.
-func connected(a, b string, alive map[string]map[string]bool) bool {
-	if alive[a][b] || alive[b][a] || len(alive[a]) == 0 || len(alive[b]) == 0 {
-		return true
-	}
-	if alive[a][a] && alive[b][b] {
-		return false
-	}
-	for name := range alive[a] {
-		if alive[b][name] {
-			return true
-		}
-	}
-	return false
 }

@@ -1,7 +1,9 @@
 package model
 
 import (
+	"math"
 	"slices"
+	"strings"
 
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
@@ -69,3 +71,64 @@ func (r *Ring) MeanOwnership(i *Instance) float64 {
 	}
 	return r.EffectiveSpread.Mean
 }
+
+// fillOwnership sets the share of each instance, and the zones.
+func (r *Ring) fillOwnership(share map[string]float64) {
+	byZone := map[string]*Zone{}
+	shares := map[string][]float64{}
+	var all []float64
+	for n := range r.Instances {
+		i := &r.Instances[n]
+		i.Ownership = share[i.ID]
+		z := byZone[i.Zone]
+		if z == nil {
+			z = &Zone{Name: i.Zone}
+			byZone[i.Zone] = z
+		}
+		z.Instances++
+		z.Tokens += i.Tokens
+		if i.Health == Healthy {
+			z.Healthy++
+		}
+		if i.Tokens > 0 && !i.ReadOnly {
+			shares[i.Zone] = append(shares[i.Zone], i.Ownership)
+			all = append(all, i.Ownership)
+		}
+	}
+	r.Zones = make([]Zone, 0, len(byZone))
+	for name, z := range byZone {
+		z.Spread = spreadOf(shares[name])
+		r.Zones = append(r.Zones, *z)
+	}
+	slices.SortFunc(r.Zones, func(a, b Zone) int { return strings.Compare(a.Name, b.Name) })
+	r.Spread = spreadOf(all)
+	r.Spread.MaxOverZoneMean = 0
+	for _, z := range r.Zones {
+		r.Spread.MaxOverZoneMean = max(r.Spread.MaxOverZoneMean, z.Spread.MaxOverMean)
+	}
+}
+
+func spreadOf(shares []float64) Spread {
+	if len(shares) == 0 {
+		return Spread{}
+	}
+	s := Spread{Min: math.Inf(1)}
+	sum := 0.0
+	for _, v := range shares {
+		s.Min, s.Max = min(s.Min, v), max(s.Max, v)
+		sum += v
+	}
+	s.Mean = sum / float64(len(shares))
+	for _, v := range shares {
+		s.StdDev += (v - s.Mean) * (v - s.Mean)
+	}
+	s.StdDev = math.Sqrt(s.StdDev / float64(len(shares)))
+	if s.Mean > 0 {
+		s.MaxOverMean = s.Max / s.Mean
+		s.MaxOverZoneMean = s.MaxOverMean
+	}
+	return s
+}
+
+// rounded drops meaningless digits: the percentages of a ring add up to 100.00000002.
+func rounded(p float64) float64 { return math.Round(p*1e6) / 1e6 }

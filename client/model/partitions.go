@@ -207,3 +207,13 @@ func trafficOf(d *partition.Desc) map[int32]float64 {
 	}
 	return out
 }
+
+// AllOwners returns the owners of all partitions, including missing ones, sorted by id.
+func (r *PartitionRing) AllOwners() []Owner {
+	all := slices.Clone(r.Orphans)
+	for i := range r.Partitions {
+		all = append(all, r.Partitions[i].Owners...)
+	}
+	slices.SortFunc(all, func(a, b Owner) int { return strings.Compare(a.ID, b.ID) })
+	return all
+}

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/cluster/gossip"
 	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
@@ -51,13 +50,6 @@ func (q *Quorum) Summary() string {
 // FormatAge formats a duration for display: 42s, 3m10s, 5h2m, 9d4h; negative ones start with "-".
 func FormatAge(d time.Duration) string { return humanize.Age(d) }
 
-// Decode creates a snapshot without judging it, which is enough to find entries.
-func Decode(v *gossip.View, o Options) *Snapshot {
-	s := &Snapshot{Addr: v.From, From: v.From, At: o.Now, contents: newContents(v, o)}
-	s.decode(v.Pairs, nil, reuse{})
-	return s
-}
-
 // TrimNodeSuffix removes the random suffix that most products add to a gossip name at each start: "ingester-0-1a2b3c4d"
 // becomes "ingester-0".
 func TrimNodeSuffix(name string) string {
@@ -73,3 +65,14 @@ const guestPrefix = "ringctl-"
 
 // IsGuest reports whether a gossip name belongs to a temporary observer.
 func IsGuest(name string) bool { return strings.HasPrefix(name, guestPrefix) }
+
+// FormatTime formats a time as RFC 3339; "-" for the zero time.
+func FormatTime(t time.Time) string {
+	if t.IsZero() {
+		return absent
+	}
+	return t.UTC().Format(time.RFC3339)
+}
+
+// Plural counts a noun: 1 node, 2 nodes.
+func Plural(n int, noun string) string { return humanize.Count(n, noun) }
