@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/ringctl/ringctl/client/internal/rules/nodematch"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
 )
 
@@ -77,8 +78,8 @@ func Build(v *gossip.View, o Options) *Snapshot {
 		s.Unauthenticated = s.Unauthenticated || p.Config.acceptsAnyNode()
 	}
 	s.ClockSkew = c.clockSkew(o.Now)
-	nodes := newNodeIndex(v.Nodes, failed, c.rings)
-	nodes.pods = newPodIndex(o.Pods)
+	status := func(n *gossip.Node) nodematch.Status { return statusOf(n, failed) }
+	nodes := &nodeIndex{nodematch.NewIndex(v.Nodes, status, c.rings), newPodIndex(o.Pods)}
 	s.fillRings(keys, nodes, reuse)
 	s.linkNodes(nodes)
 	s.fillComponents(nodes.pods, failed)

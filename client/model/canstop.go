@@ -4,6 +4,9 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+
+	"github.com/ringctl/ringctl/client/internal/rules/batch"
+	"github.com/ringctl/ringctl/client/internal/rules/ringkeys"
 )
 
 // StopRequest names the instances that should stop together.
@@ -110,7 +113,7 @@ func CanStop(views []*Snapshot, req StopRequest) (*StopResult, error) {
 	if req.NoBatch {
 		return res, nil
 	}
-	res.Batch = largestBatch(asked, limit, func(ids []string) bool {
+	res.Batch = batch.Largest(asked, limit, func(ids []string) bool {
 		reasons, _ := checks.judge(ids)
 		return len(reasons) == 0
 	})
@@ -170,7 +173,7 @@ func (s *stopChecks) addView(v *Snapshot, ownLease string, asked set) {
 	for i := range v.Nodes {
 		n := &v.Nodes[i]
 		for _, entry := range n.Instances {
-			if id := lastPart(entry); asked[id] {
+			if id := ringkeys.LastPart(entry); asked[id] {
 				s.instances[n.Name] = including(s.instances[n.Name], id)
 			}
 		}
@@ -332,68 +335,4 @@ func (s *stopChecks) judge(ids []string) (reasons []StopReason, limits []Reason)
 		}
 	}
 	return reasons, limits
-}
-
-// exactBatch is the number of candidates up to which all subsets are tried, and maxTries bounds the work beyond.
-const (
-	exactBatch = 12
-	maxTries   = 400
-)
-
-// largestBatch finds a largest subset of at most limit ids that ok accepts. ok must accept every subset of an
-// accepted set.
-func largestBatch(ids []string, limit int, ok func([]string) bool) []string {
-	if len(ids) > exactBatch {
-		return growBatch(ids, limit, ok)
-	}
-	for size := min(limit, len(ids)); size > 0; size-- {
-		if b := subset(ids, nil, size, ok); b != nil {
-			return b
-		}
-	}
-	return []string{}
-}
-
-// subset returns the first set of size ids, in order, that ok accepts.
-func subset(ids, chosen []string, size int, ok func([]string) bool) []string {
-	if size == 0 {
-		if ok(chosen) {
-			return slices.Clone(chosen)
-		}
-		return nil
-	}
-	if len(chosen) > 0 && !ok(chosen) {
-		return nil
-	}
-	for i := 0; i+size <= len(ids); i++ {
-		if b := subset(ids[i+1:], append(chosen, ids[i]), size-1, ok); b != nil {
-			return b
-		}
-	}
-	return nil
-}
-
-// growBatch adds ids in halves: a half that fits is taken whole, one that does not is halved again.
-func growBatch(ids []string, limit int, ok func([]string) bool) []string {
-	batch := []string{}
-	tries := 0
-	var add func(part []string)
-	add = func(part []string) {
-		room := min(len(part), limit-len(batch))
-		if room == 0 || tries >= maxTries {
-			return
-		}
-		tries++
-		if with := append(slices.Clone(batch), part[:room]...); ok(with) {
-			batch = with
-			add(part[room:])
-			return
-		}
-		if len(part) > 1 {
-			add(part[:len(part)/2])
-			add(part[len(part)/2:])
-		}
-	}
-	add(ids)
-	return batch
 }

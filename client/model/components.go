@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ringctl/ringctl/client/internal/rules/nodematch"
+	"github.com/ringctl/ringctl/client/internal/rules/ringkeys"
 	"github.com/ringctl/ringctl/internal/cluster/product"
 )
 
@@ -137,7 +139,7 @@ func (s *Snapshot) hasRingOf(component string) bool {
 // ProcessID returns the ID of the node's instances, or else its name without the random suffix.
 func (n *Node) ProcessID() string {
 	if len(n.Instances) > 0 {
-		return lastPart(n.Instances[0])
+		return ringkeys.LastPart(n.Instances[0])
 	}
 	return cmp.Or(Printable(n.Instance), TrimNodeSuffix(n.Name))
 }
@@ -162,7 +164,7 @@ func (c *census) addNodes(failed map[string]Contact) {
 		raw := &c.view.contents.nodes[i]
 		n, status := c.nodes[Printable(raw.Name)], statusOf(raw, failed)
 		p := ComponentProcess{ID: n.ProcessID(), Addr: n.Addr, Pod: c.pods.find(n.ProcessID(), n.Addr)}
-		if n.Guest || status == nodeLeft || responded[n.Addr] || responded[p.ID] {
+		if n.Guest || status == nodematch.Left || responded[n.Addr] || responded[p.ID] {
 			continue
 		}
 		p.judge(status)
@@ -170,7 +172,7 @@ func (c *census) addNodes(failed map[string]Contact) {
 		if p.Pod != nil {
 			found.target = p.Pod.Component
 		}
-		c.candidates, c.unread = append(c.candidates, found), c.unread || status == nodeAlive
+		c.candidates, c.unread = append(c.candidates, found), c.unread || status == nodematch.Alive
 	}
 }
 
@@ -181,7 +183,7 @@ func (c *census) addExpected() {
 		p := ComponentProcess{ID: e.ID(), Addr: e.Addr, Pod: c.pods.find(e.Pod, "")}
 		status, known := contactStatus[probes.Failed[e.Addr]]
 		if !known {
-			status = nodeUnknown
+			status = nodematch.Unknown
 		}
 		p.judge(status)
 		if p.Pod != nil && p.Pod.Status != "Running" {
@@ -192,7 +194,7 @@ func (c *census) addExpected() {
 }
 
 // judge sets the health of a process that has not described itself.
-func (p *ComponentProcess) judge(status nodeStatus) {
+func (p *ComponentProcess) judge(status nodematch.Status) {
 	switch result := judgeNode(status); {
 	case result.serves:
 		p.Health, p.Evidence = HealthUnknown, "readiness unknown"

@@ -5,12 +5,10 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/ringctl/ringctl/client/internal/rules/keyspace"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/support/humanize"
 )
-
-// keySpace is the number of keys in a ring.
-const keySpace = 1 << 32
 
 // CopyShare is the share of the keys that have a certain number of healthy copies.
 type CopyShare struct {
@@ -18,31 +16,19 @@ type CopyShare struct {
 	Percent float64 `json:"keysPercent"`
 }
 
-// copyCounts holds a number of keys for each number of healthy copies.
-type copyCounts []uint64
-
-func (c *copyCounts) add(healthy int, keys uint64) {
-	for len(*c) <= healthy {
-		*c = append(*c, 0)
-	}
-	(*c)[healthy] += keys
-}
-
-// shares returns the counts as shares of their sum, the most copies first.
-func (c copyCounts) shares() (out []CopyShare) {
+// sharesOf returns the counts as shares of their sum, the most copies first.
+func sharesOf(c keyspace.CopyCounts) (out []CopyShare) {
 	var total uint64
 	for _, keys := range c {
 		total += keys
 	}
 	for healthy, keys := range slices.Backward(c) {
 		if keys > 0 {
-			out = append(out, CopyShare{healthy, rounded(100 * float64(keys) / float64(total))})
+			out = append(out, CopyShare{healthy, keyspace.Rounded(100 * float64(keys) / float64(total))})
 		}
 	}
 	return out
 }
-
-func keysIn(r ring.TokenRange) uint64 { return uint64(r.Last-r.First) + 1 }
 
 // IsHealthyCopy reports whether an instance serves the keys that the ring places on it. An instance of unknown health
 // does not, nor does one that is joining or leaving.
@@ -64,7 +50,7 @@ func (r *Ring) copiesOf(placed *ring.Ring) []CopyShare {
 		return nil
 	}
 	failed := set{}.with(r.idsWhere(func(i *Instance) bool { return !r.IsHealthyCopy(i) })...)
-	var counts copyCounts
+	var counts keyspace.CopyCounts
 	for keys, owners := range placed.Ranges(ring.Reporting) {
 		healthy := len(owners)
 		for _, o := range owners {
@@ -72,12 +58,12 @@ func (r *Ring) copiesOf(placed *ring.Ring) []CopyShare {
 				healthy--
 			}
 		}
-		counts.add(healthy, keysIn(keys))
+		counts.Add(healthy, keyspace.KeysIn(keys))
 		if len(failed) == 0 { // all keys have equally many owners
 			break
 		}
 	}
-	return counts.shares()
+	return sharesOf(counts)
 }
 
 // FactorText names the replication factor, and says so if the cluster has not confirmed it.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ringctl/ringctl/client/internal/rules/escape"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
@@ -34,7 +35,8 @@ type contents struct {
 func newContents(v *gossip.View, o Options) *contents {
 	o.Previous, o.Values = nil, nil
 	return &contents{nodes: v.Nodes, options: o, rings: map[string]*ring.Desc{}, reported: map[string]reported{},
-		partitions: map[string]*partition.Desc{}, prints: map[string]Fingerprint{}, configs: map[string]ring.Config{}, down: map[string][]string{}}
+		partitions: map[string]*partition.Desc{}, prints: map[string]Fingerprint{},
+		configs: map[string]ring.Config{}, down: map[string][]string{}}
 }
 
 // decode sorts the pairs into rings, partition rings and opaque keys, and returns all keys.
@@ -55,11 +57,11 @@ func (s *Snapshot) decode(pairs []gossip.Pair, values map[string]Value, reuse re
 		}
 		switch {
 		case v.Ring != nil:
-			s.contents.rings[p.Key] = mapRing(v.Ring, Printable)
+			s.contents.rings[p.Key] = escape.MapRing(v.Ring, Printable)
 			s.Rings = append(s.Rings, Ring{Key: p.Key, Deleted: p.Deleted, Bytes: v.Bytes})
 			p.Value = nil
 		case v.Partitions != nil:
-			s.contents.partitions[p.Key] = mapPartitions(v.Partitions, Printable)
+			s.contents.partitions[p.Key] = escape.MapPartitions(v.Partitions, Printable)
 			s.PartitionRings = append(s.PartitionRings, PartitionRing{Key: p.Key, Deleted: p.Deleted, Bytes: v.Bytes})
 			p.Value = nil
 		default:

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/ringctl/ringctl/client/internal/rules/nodematch"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
@@ -43,8 +44,8 @@ const (
 )
 
 // contactStatus has the contacts that say something about a node.
-var contactStatus = map[Contact]nodeStatus{
-	Refused: nodeRefused, Unanswered: nodeUnanswered, Unresponsive: nodeUnresponsive,
+var contactStatus = map[Contact]nodematch.Status{
+	Refused: nodematch.Refused, Unanswered: nodematch.Unanswered, Unresponsive: nodematch.Unresponsive,
 }
 
 // assessment is the health of an instance with the deciding evidence.
@@ -58,23 +59,23 @@ type assessment struct {
 }
 
 // judgeNode judges the state of an instance's node.
-func judgeNode(s nodeStatus) assessment {
+func judgeNode(s nodematch.Status) assessment {
 	switch s {
-	case nodeRefused:
+	case nodematch.Refused:
 		return assessment{health: Unhealthy, ended: true, evidence: "connection refused"}
-	case nodeUnresponsive:
+	case nodematch.Unresponsive:
 		return assessment{health: Unhealthy, evidence: "it hangs or is cut off"}
-	case nodeDead:
+	case nodematch.Dead:
 		return assessment{health: Unhealthy, evidence: "gossip reports its node as dead"}
-	case nodeLeft:
+	case nodematch.Left:
 		return assessment{health: Unhealthy, ended: true, evidence: "its node has left the cluster"}
-	case nodeAbsent:
+	case nodematch.Absent:
 		return assessment{health: HealthUnknown, unknown: true, evidence: "no gossip node has its name or address"}
-	case nodeUnanswered:
+	case nodematch.Unanswered:
 		return assessment{health: HealthUnknown, unknown: true, evidence: "its node does not respond"}
-	case nodeSuspect:
+	case nodematch.Suspect:
 		return assessment{health: HealthUnknown, unknown: true, evidence: "gossip suspects its node"}
-	case nodeAlive:
+	case nodematch.Alive:
 		return assessment{health: Healthy, serves: true, evidence: "fresh heartbeat, node alive"}
 	default:
 		return assessment{health: Healthy, serves: true, evidence: "fresh heartbeat"}
@@ -82,7 +83,7 @@ func judgeNode(s nodeStatus) assessment {
 }
 
 // judgeInstance judges an instance on its heartbeat and its node.
-func judgeInstance(i *ring.Instance, node nodeStatus, now time.Time, timeout time.Duration) assessment {
+func judgeInstance(i *ring.Instance, node nodematch.Status, now time.Time, timeout time.Duration) assessment {
 	switch i.HeartbeatState(now, timeout) {
 	case ring.Fresh: // the node decides
 	case ring.Stale:
@@ -92,7 +93,7 @@ func judgeInstance(i *ring.Instance, node nodeStatus, now time.Time, timeout tim
 		return assessment{health: Unhealthy, evidence: fmt.Sprintf("heartbeat older than %s", timeout)}
 	case ring.Future:
 		j := judgeNode(node)
-		if node == nodeUnknown { // the heartbeat proves nothing
+		if node == nodematch.Unknown { // the heartbeat proves nothing
 			j = assessment{unknown: true, evidence: "heartbeat in the future"}
 		}
 		j.health = Future
@@ -103,7 +104,7 @@ func judgeInstance(i *ring.Instance, node nodeStatus, now time.Time, timeout tim
 
 // HeartbeatHealth judges the heartbeat of an entry alone.
 func HeartbeatHealth(i *ring.Instance, now time.Time, timeout time.Duration) Health {
-	return judgeInstance(i, nodeUnknown, now, timeout).health
+	return judgeInstance(i, nodematch.Unknown, now, timeout).health
 }
 
 // looksHealthy reports whether the entry of an instance has a fresh heartbeat and is ACTIVE, so that other processes

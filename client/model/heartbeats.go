@@ -12,8 +12,8 @@ import (
 // MaxSkew is the largest difference between correct clocks.
 const MaxSkew = 10 * time.Second
 
-// NewestHeartbeat returns the latest plausible heartbeat, which estimates the time of the cluster, in Unix seconds; 0 for
-// none.
+// NewestHeartbeat returns the latest plausible heartbeat, which estimates the time of the cluster, in Unix seconds; 0
+// for none.
 func (s *Snapshot) NewestHeartbeat() int64 { return s.contents.newestHeartbeat(s.At) }
 
 // clockSkew compares the latest plausible heartbeat with now.

@@ -2,8 +2,8 @@ package model
 
 import "slices"
 
-// Islands groups the nodes that consider each other alive, directly or through others, largest group first. More than one group
-// means that the cluster is split. Only nodes with a view are grouped.
+// Islands groups the nodes that consider each other alive, directly or through others, largest group first. More than
+// one group means that the cluster is split. Only nodes with a view are grouped.
 func Islands(views []*Snapshot) [][]string {
 	alive := map[string]map[string]bool{}
 	for _, v := range views {
@@ -40,8 +40,8 @@ func Islands(views []*Snapshot) [][]string {
 	return out
 }
 
-// connected reports whether two nodes know each other. Over HTTP the name of a node may be unknown; it is then connected to nodes
-// that know any of the same nodes. Without a list of nodes there is no evidence of a split.
+// connected reports whether two nodes know each other. Over HTTP the name of a node may be unknown; it is then
+// connected to nodes that know any of the same nodes. Without a list of nodes there is no evidence of a split.
 func connected(a, b string, alive map[string]map[string]bool) bool {
 	if alive[a][b] || alive[b][a] || len(alive[a]) == 0 || len(alive[b]) == 0 {
 		return true

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/ringctl/ringctl/client/internal/rules/keyspace"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/spans/trace"
@@ -108,7 +109,7 @@ func (s *Snapshot) lookupInstances(r *Ring, req LookupRequest) Placement {
 		p.add(r, i.ID)
 	}
 	for _, op := range []ring.Operation{ring.Read, ring.Reporting} { // also those that should store it, in any state
-		for _, id := range replicasOf(allHealthy(lookup), req.Key, op) {
+		for _, id := range keyspace.ReplicasOf(keyspace.AllHealthy(lookup), req.Key, op) {
 			p.add(r, id)
 		}
 	}
@@ -124,31 +125,6 @@ func (s *Snapshot) lookupInstances(r *Ring, req LookupRequest) Placement {
 		p.ReadOK, p.ReadError = false, r.Reasons[n].Text
 	}
 	return p
-}
-
-// allHealthy returns the ring as it would be if all instances were healthy.
-func allHealthy(r *ring.Ring) *ring.Ring {
-	cfg := r.Config()
-	cfg.HeartbeatTimeout, cfg.Strategy = 0, ring.IgnoreUnhealthy // no check, and a set of any size
-	d := ring.NewDesc()
-	for _, i := range r.Instances() {
-		i.Timestamp = 0
-		d.Instances[i.ID] = i
-	}
-	return ring.New(d, cfg)
-}
-
-// replicasOf returns the replicas of a key that are in a state for the operation.
-func replicasOf(r *ring.Ring, key uint32, op ring.Operation) []string {
-	set, err := r.Get(key, op, time.Time{}, nil)
-	if err != nil {
-		return nil
-	}
-	ids := make([]string, len(set.Instances))
-	for n, i := range set.Instances {
-		ids[n] = i.ID
-	}
-	return ids
 }
 
 func (p *Placement) add(r *Ring, id string) {

@@ -1,9 +1,9 @@
 package model
 
 import (
-	"math"
 	"time"
 
+	"github.com/ringctl/ringctl/client/internal/rules/keyspace"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
@@ -11,24 +11,11 @@ import (
 // in which the ring has the same entries and the same health.
 type Overlaps struct {
 	ids []string
-	of  []overlap
+	of  keyspace.Overlaps
 	// readable is the ring of queries without its failed instances; nil if queries do not need the whole ring.
 	readable *ring.Ring
 	at       time.Time
 }
-
-// overlap is the compact form of an [Overlap].
-type overlap struct {
-	peers, critical bitSet
-	copies          copyCounts
-	lost            uint64
-	margin          int
-}
-
-type bitSet []uint64
-
-func (b bitSet) add(n int)      { b[n/64] |= 1 << (n % 64) }
-func (b bitSet) has(n int) bool { return b[n/64]&(1<<(n%64)) != 0 }
 
 // Overlap describes the keys of one instance, and the state of the ring while that instance is down.
 type Overlap struct {
@@ -56,13 +43,13 @@ func (s *Snapshot) Overlaps(r *Ring) *Overlaps {
 	}
 	cfg := s.contents.configs[r.Key]
 	cfg.HeartbeatTimeout = 0 // the health of the instances decides
-	whole := newRing(s.contents.rings[r.Key], cfg)
-	o := &Overlaps{ids: r.idsWhere(func(*Instance) bool { return true }), of: make([]overlap, len(r.Instances)), at: s.At}
-	number, words := make(map[string]int, len(o.ids)), len(o.ids)/64+1
+	whole := keyspace.NewRing(s.contents.rings[r.Key], cfg)
+	o := &Overlaps{ids: r.idsWhere(func(*Instance) bool { return true }), at: s.At}
+	o.of = keyspace.NewOverlaps(len(o.ids))
+	number := make(map[string]int, len(o.ids))
 	healthy := make([]bool, len(o.ids))
 	for n, id := range o.ids {
 		number[id], healthy[n] = n, r.IsHealthyCopy(&r.Instances[n])
-		o.of[n] = overlap{peers: make(bitSet, words), critical: make(bitSet, words), margin: math.MaxInt}
 	}
 	placed, op := whole.Writable(), ring.Write
 	if r.Kind == KindReads {
@@ -80,51 +67,23 @@ func (s *Snapshot) Overlaps(r *Ring) *Overlaps {
 		if r.Kind != KindReads {
 			need = placed.Need(len(owners))
 		}
-		o.addRange(numbers, healthy, need, cfg.ReplicationFactor, keysIn(keys))
+		o.of.AddRange(numbers, healthy, need, cfg.ReplicationFactor, keyspace.KeysIn(keys))
 	}
 	return o
 }
 
-// addRange records a range of keys. Owners beyond the replication factor stand in for owners that are not ACTIVE.
-func (o *Overlaps) addRange(owners []int, healthy []bool, need, factor int, keys uint64) {
-	serving := 0
-	for _, n := range owners {
-		if healthy[n] {
-			serving++
-		}
-	}
-	standIns := max(len(owners)-factor, 0)
-	for _, n := range owners {
-		of, margin := &o.of[n], serving-need
-		of.margin = min(of.margin, margin)
-		if healthy[n] {
-			margin--
-		}
-		of.copies.add(max(serving-standIns, 0), keys)
-		if margin < 0 {
-			of.lost += keys
-		}
-		for _, peer := range owners {
-			of.peers.add(peer)
-			if margin == 0 && healthy[peer] {
-				of.critical.add(peer)
-			}
-		}
-	}
-}
-
 // Margin returns how many more failures all keys of the n-th instance tolerate; the largest int if it has no keys.
-func (o *Overlaps) Margin(n int) int { return o.of[n].margin }
+func (o *Overlaps) Margin(n int) int { return o.of[n].Margin }
 
 // Of returns the overlap of the n-th instance of the ring.
 func (o *Overlaps) Of(n int) Overlap {
 	of := &o.of[n]
-	out := Overlap{Copies: of.copies.shares(), Lost: rounded(100 * float64(of.lost) / keySpace)}
+	out := Overlap{Copies: sharesOf(of.Copies), Lost: keyspace.Rounded(100 * float64(of.Lost) / keyspace.Size)}
 	for peer, id := range o.ids {
-		if peer != n && of.peers.has(peer) {
+		if peer != n && of.Peers.Has(peer) {
 			out.Peers = append(out.Peers, id)
 		}
-		if peer != n && of.critical.has(peer) {
+		if peer != n && of.Critical.Has(peer) {
 			out.Critical = append(out.Critical, id)
 		}
 	}

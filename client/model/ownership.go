@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ringctl/ringctl/client/internal/rules/keyspace"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
@@ -14,7 +15,7 @@ func (s *Snapshot) Placement(r *Ring) *ring.Ring {
 	if s.contents == nil || s.contents.rings[r.Key] == nil {
 		return nil
 	}
-	return r.placing(newRing(s.contents.rings[r.Key], s.contents.configs[r.Key]))
+	return r.placing(keyspace.NewRing(s.contents.rings[r.Key], s.contents.configs[r.Key]))
 }
 
 // placing returns the part of a ring that receives keys. A ring that only divides work has one copy of each key.
@@ -38,7 +39,7 @@ func holdingsOf(placing *ring.Ring) holdings {
 	byZone := map[string][]float64{}
 	for n, keys := range placing.Holdings() {
 		if i := &placing.Instances()[n]; len(i.Tokens) > 0 {
-			h.byID[i.ID] = rounded(100 * float64(keys) / keySpace)
+			h.byID[i.ID] = keyspace.Rounded(100 * float64(keys) / keyspace.Size)
 			all, byZone[i.Zone] = append(all, h.byID[i.ID]), append(byZone[i.Zone], h.byID[i.ID])
 		}
 	}
@@ -129,6 +130,3 @@ func spreadOf(shares []float64) Spread {
 	}
 	return s
 }
-
-// rounded drops meaningless digits: the percentages of a ring add up to 100.00000002.
-func rounded(p float64) float64 { return math.Round(p*1e6) / 1e6 }

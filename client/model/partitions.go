@@ -5,6 +5,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/ringctl/ringctl/client/internal/rules/keyspace"
+	"github.com/ringctl/ringctl/client/internal/rules/ringkeys"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/product"
 )
@@ -68,7 +70,7 @@ func (s *Snapshot) fillPartitions(r *PartitionRing, d *partition.Desc, p ringSet
 	r.Hash = d.TopologyHash().String()
 	r.States = map[string]int{}
 	r.HeartbeatTimeout = Duration(p.HeartbeatTimeout)
-	r.InstanceRing = instanceKeyFor(r.Key, product.Named(r.Product).Partitions(r.Key).Owners,
+	r.InstanceRing = ringkeys.OfOwners(r.Key, product.Named(r.Product).Partitions(r.Key).Owners,
 		ownerInstances(d), s.instanceIDs())
 	instances, found := s.Ring(r.InstanceRing)
 	if found {
@@ -77,9 +79,9 @@ func (s *Snapshot) fillPartitions(r *PartitionRing, d *partition.Desc, p ringSet
 	built := partition.New(d)
 	owned := map[int32]float64{}
 	for _, o := range built.Ownership() {
-		owned[o.ID] = rounded(o.Percent)
+		owned[o.ID] = keyspace.Rounded(o.Percent)
 	}
-	traffic := trafficOf(d)
+	traffic := keyspace.TrafficOf(d)
 	byPartition := map[int32][]Owner{}
 	byID := map[string]*Instance{}
 	if found {
@@ -188,22 +190,6 @@ func (s *Snapshot) instanceIDs() map[string][]string {
 			ids[j] = s.Rings[i].Instances[j].ID
 		}
 		out[s.Rings[i].Key] = ids
-	}
-	return out
-}
-
-// trafficOf returns the share of new keys of each ACTIVE partition: its own, and those of the preceding partitions that are
-// not ACTIVE.
-func trafficOf(d *partition.Desc) map[int32]float64 {
-	active := &partition.Desc{Partitions: map[int32]partition.Partition{}}
-	for id, p := range d.Partitions {
-		if p.State == partition.Active {
-			active.Partitions[id] = p
-		}
-	}
-	out := map[int32]float64{}
-	for _, o := range partition.New(active).Ownership() {
-		out[o.ID] = rounded(o.Percent)
 	}
 	return out
 }

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/ringctl/ringctl/client/internal/rules/keyspace"
 )
 
 // MaxPendingAge bounds how long a new partition may be PENDING. It becomes ACTIVE within seconds once it has its owners, and
@@ -98,7 +100,7 @@ func withPartition(q *Quorum, operation string, p *Partition, owners ownerCount)
 		return q
 	}
 	q.Unknown = (q.OK || q.Unknown) && p.Verdict == Unknown
-	q.OK, q.RangesWithout, q.Without = false, q.RangesWithout+1, min(rounded(q.Without+p.Traffic), 100)
+	q.OK, q.RangesWithout, q.Without = false, q.RangesWithout+1, min(keyspace.Rounded(q.Without+p.Traffic), 100)
 	if operation == "read" {
 		q.Without = 100
 	}

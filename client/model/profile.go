@@ -1,9 +1,7 @@
 package model
 
 import (
-	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/ringctl/ringctl/internal/cluster/product"
@@ -89,10 +87,6 @@ func ProfileOf(product, key string) Profile {
 		Electors: r.Electors}
 }
 
-func lastPart(key string) string {
-	return key[strings.LastIndexByte(key, '/')+1:]
-}
-
 // DetectProducts returns the products whose own keys are in use, sorted.
 func DetectProducts(keys []string) []string { return product.Detect(keys) }
 
@@ -117,59 +111,4 @@ func (c *contents) detectProducts(keys []string, probes *Probes) []string {
 		return found
 	}
 	return []string{reported}
-}
-
-// productFor returns the product of one key in a cluster of a product, or of several.
-func productFor(key, cluster string) string {
-	if own := DetectProducts([]string{key}); len(own) == 1 && !product.Named(cluster).HasKey(key) {
-		return own[0]
-	}
-	return cluster
-}
-
-// instanceKeyFor finds the instance ring of the owners of a partition ring; usual is the suffix of its key. The id
-// lists are sorted.
-//
-// It is the ring with most of the owners, because during a migration two rings have the usual name. Of equal ones it is
-// the one beside the partitions. Rings with other names count only if none has the usual one: a process that has left
-// that ring may still be in others, which say nothing about its partitions.
-func instanceKeyFor(key, usual string, owners []string, rings map[string][]string) string {
-	beside := strings.TrimSuffix(key, lastPart(key)) + usual
-	names := slices.Sorted(maps.Keys(rings))
-	unusual := func(name string) bool { return usual == "" || specOf("", name) != specOf("", usual) }
-	if some := slices.DeleteFunc(slices.Clone(names), unusual); len(some) > 0 {
-		names = some
-	}
-	best, most := "", 0
-	if slices.Contains(names, beside) {
-		best = beside
-	}
-	for _, name := range names {
-		n := 0
-		for _, o := range owners {
-			if _, found := slices.BinarySearch(rings[name], o); found {
-				n++
-			}
-		}
-		if n > most || (n == most && name == beside) {
-			best, most = name, n
-		}
-	}
-	return best
-}
-
-// shortNames returns the short name of each key. Keys with the same short name keep their full name.
-func shortNames(keys []string, product string) map[string]string {
-	count := map[string]int{}
-	out := map[string]string{}
-	for _, k := range keys {
-		out[k] = ProfileOf(product, k).Name
-		count[out[k]]++
-	}
-	for k, n := range out {
-		if count[n] > 1 {
-			out[k] = k
-		}
-	}
-	return out
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/ringctl/ringctl/client/internal/rules/keyspace"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
@@ -68,9 +69,9 @@ func anyReplica(r *ring.Ring, now time.Time) *Quorum {
 		return q
 	}
 	slices.Sort(tokens)
-	all, lost := allHealthy(r), uint32(0)
+	all, lost := keyspace.AllHealthy(r), uint32(0)
 	for n, token := range tokens {
-		replicas := replicasOf(all, token-1, ring.Reporting)
+		replicas := keyspace.ReplicasOf(all, token-1, ring.Reporting)
 		alive := 0
 		for _, id := range replicas {
 			if healthy[id] {

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/ringctl/ringctl/client/internal/rules/nodematch"
 	"github.com/ringctl/ringctl/internal/cluster/product"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
@@ -53,7 +54,7 @@ type instanceJudge struct {
 // judge weighs the evidence about an instance, the weakest first: its heartbeat, its gossip node, its readiness, and
 // the outcome of real requests.
 func (j *instanceJudge) judge(id string, entry *ring.Instance) Instance {
-	node, now := j.nodes.status(id, entry.Addr), j.options.Now
+	node, now := j.nodes.Status(id, entry.Addr), j.options.Now
 	if j.options.Probes == nil {
 		return j.ring.instanceOf(id, entry, judgeInstance(entry, node, now, j.timeout), now)
 	}
@@ -64,7 +65,7 @@ func (j *instanceJudge) judge(id string, entry *ring.Instance) Instance {
 		result = assessment{health: HealthUnknown, unknown: true,
 			evidence: fmt.Sprintf("heartbeat older than %s, but the timeout could not be read", j.timeout)}
 	}
-	if node == nodeAbsent && result.unknown && now.Sub(UnixTime(entry.Timestamp)) > forgottenAfter {
+	if node == nodematch.Absent && result.unknown && now.Sub(UnixTime(entry.Timestamp)) > forgottenAfter {
 		result = assessment{health: Unhealthy, evidence: "it sends no heartbeats, and gossip has forgotten its node"}
 	}
 	seenAsFailed := !result.serves && result.health != Future
@@ -77,7 +78,7 @@ func (j *instanceJudge) judge(id string, entry *ring.Instance) Instance {
 		if readiness = NotReady; result.serves {
 			result = assessment{health: Unhealthy, evidence: "not ready: " + p.NotReady}
 		}
-	case j.options.AssumeReady && node == nodeAlive:
+	case j.options.AssumeReady && node == nodematch.Alive:
 		readiness = ReadinessGiven
 	case result.serves:
 		result.evidence += ", readiness unknown"
@@ -122,7 +123,8 @@ func (j *instanceJudge) separateAddresses() {
 	}
 	for addr, all := range shared {
 		there := slices.DeleteFunc(slices.Clone(all), func(i *Instance) bool {
-			return !slices.ContainsFunc(j.nodes.named(i.ID, addr), func(n indexedNode) bool { return n.host == hostOf(addr) })
+			isHere := func(n nodematch.Node) bool { return n.Host == nodematch.HostOf(addr) }
+			return !slices.ContainsFunc(j.nodes.Named(i.ID, addr), isHere)
 		})
 		for _, i := range all {
 			switch {
@@ -142,18 +144,19 @@ func (i *Instance) fail(health Health, evidence string) {
 }
 
 // refine corrects the status of an instance's node by the result of its probe.
-func (j *instanceJudge) refine(node nodeStatus, p *Process, addr string) nodeStatus {
+func (j *instanceJudge) refine(node nodematch.Status, p *Process, addr string) nodematch.Status {
 	switch failed := j.options.Probes.Failed[addr]; {
-	case p != nil && (node == nodeUnknown || node == nodeAbsent || node == nodeUnanswered || !j.gossiped):
-		return nodeAlive
+	case p != nil && (node == nodematch.Unknown || node == nodematch.Absent || node == nodematch.Unanswered ||
+		!j.gossiped):
+		return nodematch.Alive
 	case p != nil:
 		return node
 	case failed == Refused || failed == Unresponsive:
 		return contactStatus[failed]
-	case failed == Unanswered && (node < nodeUnanswered || !j.gossiped):
-		return nodeUnanswered
-	case node == nodeAbsent && !j.gossiped:
-		return nodeUnknown
+	case failed == Unanswered && (node < nodematch.Unanswered || !j.gossiped):
+		return nodematch.Unanswered
+	case node == nodematch.Absent && !j.gossiped:
+		return nodematch.Unknown
 	}
 	return node
 }

@@ -31,7 +31,9 @@ func WithProbes(views []*Snapshot, probes *Probes, failed map[string]Contact, ex
 	return out
 }
 
-func (s *Snapshot) rebuild(previous *Snapshot, probes *Probes, failed map[string]Contact, external []gossip.Pair) *Snapshot {
+func (s *Snapshot) rebuild(
+	previous *Snapshot, probes *Probes, failed map[string]Contact, external []gossip.Pair,
+) *Snapshot {
 	c := s.contents
 	o := c.options
 	o.Draft = false

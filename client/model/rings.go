@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/ringctl/ringctl/client/internal/rules/keyspace"
+	"github.com/ringctl/ringctl/client/internal/rules/ringkeys"
 	"github.com/ringctl/ringctl/internal/cluster/product"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
@@ -17,13 +19,13 @@ func (s *Snapshot) fillRings(keys []string, nodes *nodeIndex, reuse reuse) {
 	if likely == "" && len(s.Products) == 1 {
 		likely = s.Products[0]
 	}
-	short := shortNames(keys, likely)
+	short := ringkeys.ShortNames(keys, likely)
 	unused := func(key, productName string) bool {
 		return probes.unused(short[key]) || c.shown(key, specOf(productName, key).Unused)
 	}
 	for i := range s.Rings {
 		r := &s.Rings[i]
-		r.Name, r.Product = short[r.Key], productFor(r.Key, likely)
+		r.Name, r.Product = short[r.Key], ringkeys.Product(r.Key, likely)
 		r.described, r.knownProduct = specOf(r.Product, r.Key), known
 		r.Store, r.Unused = probes.Stores[r.Key], unused(r.Key, r.Product)
 		s.fillRing(r, c.rings[r.Key], c.settings(r.Key, r.Name, r.Product, known, reuse), nodes, reuse)
@@ -31,7 +33,7 @@ func (s *Snapshot) fillRings(keys []string, nodes *nodeIndex, reuse reuse) {
 	steady := reuse.sameRings(s)
 	for i := range s.PartitionRings {
 		r := &s.PartitionRings[i]
-		r.Name, r.Product = short[r.Key], productFor(r.Key, likely)
+		r.Name, r.Product = short[r.Key], ringkeys.Product(r.Key, likely)
 		r.Unused = unused(r.Key, r.Product)
 		if !steady || !reuse.partitions(s, r) {
 			s.fillPartitions(r, c.partitions[r.Key], c.settings(r.Key, r.Name, r.Product, known, reuse))
@@ -60,7 +62,7 @@ func (s *Snapshot) fillRing(r *Ring, d *ring.Desc, p ringSettings, nodes *nodeIn
 		judge.longest = product.Named(r.Product).LongestTimeout(r.Key)
 	}
 	for _, id := range ids {
-		i := withReadOnlyFlag(d.Instances[id])
+		i := keyspace.WithReadOnlyFlag(d.Instances[id])
 		if i.State == ring.Left {
 			r.Tombstones = append(r.Tombstones, TombstoneOf(id, &i))
 			continue
@@ -80,8 +82,8 @@ func (s *Snapshot) fillRing(r *Ring, d *ring.Desc, p ringSettings, nodes *nodeIn
 	}
 	r.fillSettings(p)
 	r.possible, r.strategy, r.electors = s.possibleSettings(r), r.strategies(r.ReplicationFactor)[0], max(p.Electors, 1)
-	cfg := ring.Config{ReplicationFactor: r.ReplicationFactor, ZoneAwareness: r.ZoneAware, HeartbeatTimeout: p.HeartbeatTimeout,
-		ExcludedZones: r.reported.excluded, Strategy: r.strategy}
+	cfg := ring.Config{ReplicationFactor: r.ReplicationFactor, ZoneAwareness: r.ZoneAware,
+		HeartbeatTimeout: p.HeartbeatTimeout, ExcludedZones: r.reported.excluded, Strategy: r.strategy}
 	s.contents.configs[r.Key] = cfg
 	s.contents.down[r.Key] = r.idsWhere(func(i *Instance) bool { return !i.serves || i.refuses })
 	if old != nil && !old.draft && r.sameHealth(old) {
@@ -91,10 +93,10 @@ func (s *Snapshot) fillRing(r *Ring, d *ring.Desc, p ringSettings, nodes *nodeIn
 	r.draft = s.contents.options.Draft
 	if !r.draft {
 		cfg.HeartbeatTimeout = 0 // the health of the instances decides
-		built := newRing(d, cfg)
+		built := keyspace.NewRing(d, cfg)
 		share, writable := make(map[string]float64, len(r.Instances)), built.Writable()
 		for _, o := range writable.Ownership() {
-			share[o.ID] = rounded(o.Percent)
+			share[o.ID] = keyspace.Rounded(o.Percent)
 		}
 		r.fillOwnership(share)
 		r.fillEffectiveOwnership(built)
@@ -113,10 +115,12 @@ func (s *Snapshot) fillRing(r *Ring, d *ring.Desc, p ringSettings, nodes *nodeIn
 
 func (r *Ring) instanceOf(id string, i *ring.Instance, j assessment, now time.Time) Instance {
 	out := Instance{
-		ID: id, Addr: i.Addr, Zone: i.Zone, State: i.State.String(), Health: j.health, Evidence: j.evidence, serves: j.serves, uncertain: j.unknown,
+		ID: id, Addr: i.Addr, Zone: i.Zone, State: i.State.String(), Health: j.health, Evidence: j.evidence,
+		serves: j.serves, uncertain: j.unknown,
 		Heartbeat: UnixTime(i.Timestamp), Tokens: len(i.Tokens), TokenValues: i.Tokens,
-		Registered: UnixTime(i.RegisteredTimestamp), ReadOnly: i.ReadOnly, ReadOnlySince: UnixTime(i.ReadOnlyUpdatedTimestamp),
-		Versions: i.Versions,
+		Registered: UnixTime(i.RegisteredTimestamp), ReadOnly: i.ReadOnly,
+		ReadOnlySince: UnixTime(i.ReadOnlyUpdatedTimestamp),
+		Versions:      i.Versions,
 	}
 	out.refuses, out.mayHang = j.refuses, !j.serves && !j.ended
 	out.CountsForWrite = j.serves && !j.refuses && ring.Write.Accepts(i.State)
@@ -127,8 +131,8 @@ func (r *Ring) instanceOf(id string, i *ring.Instance, j assessment, now time.Ti
 	return out
 }
 
-// UnixTime converts Unix seconds to a time; 0 becomes the zero time. Later years than 9999, which JSON does not allow, become
-// the end of that year.
+// UnixTime converts Unix seconds to a time; 0 becomes the zero time. Later years than 9999, which JSON does not allow,
+// become the end of that year.
 func UnixTime(s int64) time.Time {
 	if s == 0 {
 		return time.Time{}
@@ -164,7 +168,8 @@ func (r *Ring) fillSettings(p ringSettings) {
 	publishes := func(mark uint64) bool {
 		return slices.ContainsFunc(r.Instances, func(i Instance) bool { return i.Versions[ring.MarkZones] == mark })
 	}
-	if ignored := publishes(ring.ZonesIgnored); ignored || publishes(ring.ZonesUsed) { // all of tempod's processes follow these
+	// All processes of tempod follow these marks.
+	if ignored := publishes(ring.ZonesIgnored); ignored || publishes(ring.ZonesUsed) {
 		r.ZoneAware, r.ZoneAwareFrom = !ignored, SourceCluster
 	}
 }

@@ -1,8 +1,6 @@
 package model
 
 import (
-	"maps"
-
 	"github.com/ringctl/ringctl/internal/cluster/product"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
@@ -28,29 +26,4 @@ func StateName(state ring.State) string {
 		return product.ReadOnlyStateName
 	}
 	return state.String()
-}
-
-// withReadOnlyFlag returns an entry in the state READONLY as an ACTIVE one with the read-only flag, which means the
-// same.
-func withReadOnlyFlag(i ring.Instance) ring.Instance {
-	if i.State == product.ReadOnlyState {
-		i.State, i.ReadOnly = ring.Active, true
-	}
-	return i
-}
-
-// newRing builds the ring that the product uses for d. It leaves d as it is stored.
-func newRing(d *ring.Desc, cfg ring.Config) *ring.Ring {
-	flagged := d
-	for id, i := range d.Instances {
-		if i.State != product.ReadOnlyState {
-			continue
-		}
-		if flagged == d {
-			flagged = ring.NewDesc()
-			maps.Copy(flagged.Instances, d.Instances)
-		}
-		flagged.Instances[id] = withReadOnlyFlag(i)
-	}
-	return ring.New(flagged, cfg)
 }

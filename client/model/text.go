@@ -50,22 +50,6 @@ func (q *Quorum) Summary() string {
 // FormatAge formats a duration for display: 42s, 3m10s, 5h2m, 9d4h; negative ones start with "-".
 func FormatAge(d time.Duration) string { return humanize.Age(d) }
 
-// TrimNodeSuffix removes the random suffix that most products add to a gossip name at each start: "ingester-0-1a2b3c4d"
-// becomes "ingester-0".
-func TrimNodeSuffix(name string) string {
-	cut := strings.LastIndexByte(name, '-')
-	if cut <= 0 || len(name)-cut != 9 || strings.Trim(name[cut+1:], "0123456789abcdef") != "" {
-		return name
-	}
-	return name[:cut]
-}
-
-// guestPrefix starts the gossip names of temporary observers.
-const guestPrefix = "ringctl-"
-
-// IsGuest reports whether a gossip name belongs to a temporary observer.
-func IsGuest(name string) bool { return strings.HasPrefix(name, guestPrefix) }
-
 // FormatTime formats a time as RFC 3339; "-" for the zero time.
 func FormatTime(t time.Time) string {
 	if t.IsZero() {

@@ -1,0 +1,68 @@
+// Package batch searches for the largest set of instances that can stop together.
+package batch
+
+import "slices"
+
+// exactBatch is the number of candidates up to which all subsets are tried, and maxTries bounds the work beyond.
+const (
+	exactBatch = 12
+	maxTries   = 400
+)
+
+// Largest finds a largest subset of at most limit ids that ok accepts. ok must accept every subset of an
+// accepted set.
+func Largest(ids []string, limit int, ok func([]string) bool) []string {
+	if len(ids) > exactBatch {
+		return growBatch(ids, limit, ok)
+	}
+	for size := min(limit, len(ids)); size > 0; size-- {
+		if b := subset(ids, nil, size, ok); b != nil {
+			return b
+		}
+	}
+	return []string{}
+}
+
+// subset returns the first set of size ids, in order, that ok accepts.
+func subset(ids, chosen []string, size int, ok func([]string) bool) []string {
+	if size == 0 {
+		if ok(chosen) {
+			return slices.Clone(chosen)
+		}
+		return nil
+	}
+	if len(chosen) > 0 && !ok(chosen) {
+		return nil
+	}
+	for i := 0; i+size <= len(ids); i++ {
+		if b := subset(ids[i+1:], append(chosen, ids[i]), size-1, ok); b != nil {
+			return b
+		}
+	}
+	return nil
+}
+
+// growBatch adds ids in halves: a half that fits is taken whole, one that does not is halved again.
+func growBatch(ids []string, limit int, ok func([]string) bool) []string {
+	batch := []string{}
+	tries := 0
+	var add func(part []string)
+	add = func(part []string) {
+		room := min(len(part), limit-len(batch))
+		if room == 0 || tries >= maxTries {
+			return
+		}
+		tries++
+		if with := append(slices.Clone(batch), part[:room]...); ok(with) {
+			batch = with
+			add(part[room:])
+			return
+		}
+		if len(part) > 1 {
+			add(part[:len(part)/2])
+			add(part[len(part)/2:])
+		}
+	}
+	add(ids)
+	return batch
+}

@@ -1,0 +1,156 @@
+// Package nodematch finds the gossip node of a ring instance. Rings and gossip name the same process differently.
+package nodematch
+
+import (
+	"cmp"
+	"net"
+	"slices"
+	"strings"
+
+	"github.com/ringctl/ringctl/client/internal/rules/escape"
+	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
+)
+
+// Status is the state of an instance's gossip node, from best to worst.
+type Status int8
+
+// The states of a node.
+const (
+	Unknown Status = iota // the instance cannot be matched with a node
+	Alive
+	Suspect
+	Unanswered
+	Absent
+	Unresponsive
+	Left
+	Dead
+	Refused
+)
+
+// Node is a gossip node with its status.
+type Node struct {
+	Name, Host string
+	addr       string
+	status     Status
+	declared   bool // it publishes the ID of its instances
+}
+
+// Index finds the gossip node of a ring instance. tempod publishes the ID of its instances. Other nodes are
+// usually named after it, with a random suffix. Failing that, the host decides if it has a single node.
+type Index struct {
+	byID, byHost map[string][]Node
+	claimed      map[string]bool // addresses of the nodes that an instance matches by ID
+	// matched is true when any instance of any ring has a node: an instance without one is then suspicious.
+	matched bool
+	// namesDiffer is true when a node of an instance may have the name of its machine, like those of other processes.
+	namesDiffer bool
+}
+
+// NewIndex matches nodes with the instances of rings. statusOf judges a node.
+func NewIndex(nodes []gossip.Node, statusOf func(*gossip.Node) Status, rings map[string]*ring.Desc) *Index {
+	x := &Index{byID: map[string][]Node{}, byHost: map[string][]Node{}, claimed: map[string]bool{}}
+	for i := range nodes {
+		n := &nodes[i]
+		if IsGuest(n.Name) {
+			continue
+		}
+		node := Node{Name: escape.Printable(n.Name), addr: n.Addr, Host: HostOf(n.Addr),
+			status: statusOf(n), declared: n.Meta.Instance != ""}
+		id := cmp.Or(escape.Printable(n.Meta.Instance), TrimNodeSuffix(node.Name))
+		x.byID[id] = append(x.byID[id], node)
+		if !node.declared && id != node.Name { // the ID itself may end like a suffix
+			x.byID[node.Name] = append(x.byID[node.Name], node)
+		}
+		x.byHost[node.Host] = append(x.byHost[node.Host], node)
+	}
+	x.match(rings)
+	return x
+}
+
+// HostOf returns the host of "host:port"; "" for an invalid address.
+func HostOf(addr string) string {
+	host, _, _ := net.SplitHostPort(addr)
+	return host
+}
+
+// match finds out whether instances can be matched with nodes.
+func (x *Index) match(rings map[string]*ring.Desc) {
+	for _, d := range rings {
+		for id, i := range d.Instances {
+			named := x.Named(id, i.Addr)
+			x.namesDiffer = x.namesDiffer || len(named) == 0 && i.State != ring.Left
+			for _, n := range named {
+				x.claimed[n.addr] = x.claimed[n.addr] || i.State != ring.Left
+			}
+		}
+	}
+	for _, d := range rings {
+		for id, i := range d.Instances {
+			if x.matched = len(x.Find(id, i.Addr)) > 0; x.matched {
+				return
+			}
+		}
+	}
+}
+
+// Named returns the nodes with the ID of an instance. All processes of a machine may have its name, so those at the
+// host of the instance take precedence.
+func (x *Index) Named(id, addr string) []Node {
+	nodes := x.byID[id]
+	if len(nodes) < 2 {
+		return nodes
+	}
+	elsewhere := func(n Node) bool { return n.Host != HostOf(addr) }
+	if here := slices.DeleteFunc(slices.Clone(nodes), elsewhere); len(here) > 0 {
+		return here
+	}
+	return nodes
+}
+
+// Find returns the nodes of an instance. A restarted process has several until gossip forgets its old name.
+func (x *Index) Find(id, addr string) []Node {
+	if nodes := x.Named(id, addr); len(nodes) > 0 {
+		return nodes
+	}
+	nodes := x.byHost[HostOf(addr)]
+	for _, n := range nodes {
+		if n.Host == "" || n.addr != nodes[0].addr || n.declared || x.claimed[n.addr] {
+			return nil
+		}
+	}
+	return nodes
+}
+
+// Status returns what is known about the node of an instance.
+func (x *Index) Status(id, addr string) Status {
+	nodes := x.Find(id, addr)
+	switch {
+	case len(nodes) == 0 && x.matched:
+		return Absent
+	case len(nodes) == 0:
+		return Unknown
+	}
+	best := slices.MinFunc(nodes, func(a, b Node) int { return cmp.Compare(a.status, b.status) })
+	failedNamesake := func(n Node) bool { return n.addr != best.addr && n.status != Alive }
+	if best.status == Alive && !best.declared && x.namesDiffer && slices.ContainsFunc(nodes, failedNamesake) {
+		return Unknown // the living node may be another process
+	}
+	return best.status
+}
+
+// TrimNodeSuffix removes the random suffix that most products add to a gossip name at each start: "ingester-0-1a2b3c4d"
+// becomes "ingester-0".
+func TrimNodeSuffix(name string) string {
+	cut := strings.LastIndexByte(name, '-')
+	if cut <= 0 || len(name)-cut != 9 || strings.Trim(name[cut+1:], "0123456789abcdef") != "" {
+		return name
+	}
+	return name[:cut]
+}
+
+// guestPrefix starts the gossip names of temporary observers.
+const guestPrefix = "ringctl-"
+
+// IsGuest reports whether a gossip name belongs to a temporary observer.
+func IsGuest(name string) bool { return strings.HasPrefix(name, guestPrefix) }
