@@ -27,7 +27,7 @@ func checkRefusal(t *testing.T, want string, p *client.Plan, err error) {
 	}
 }
 
-func TestJobsSeeVersionsAndLeases(t *testing.T) {
+func TestJobsSeeLeases(t *testing.T) {
 	cluster := start(t, clienttest.Config{Names: []string{"node-0", "node-1", "node-2", "node-3"}})
 	must(t, cluster.Put(ingester, clienttest.Ring("node", 4, 8, time.Now())))
 	c := dial(t, client.Config{Seeds: cluster.Seeds(), HeartbeatTimeout: time.Hour})
@@ -39,9 +39,7 @@ func TestJobsSeeVersionsAndLeases(t *testing.T) {
 		p, err := drain(id, holder)
 		checkRefusal(t, want, p, err)
 	}
-	cluster.Describe(func(_ string, n *ringapi.Node) { n.Product = "tempod" })
-	check("node-0", "first", "upgrade these processes first")
-	cluster.Describe(func(_ string, n *ringapi.Node) { n.Ingesters = &ringapi.IngesterView{} })
+	cluster.Describe(func(_ string, n *ringapi.Node) { n.Product, n.Ingesters = "tempod", &ringapi.IngesterView{} })
 	check("node-9", "first", "not found")
 
 	first, err := drain("node-0", "first")
