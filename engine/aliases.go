@@ -14,7 +14,7 @@ import (
 //	MultiTenant      bool               multitenancy_enabled
 //	Instance         InstanceConfig     instance
 //	Server           ServerConfig       server
-//	TLS              security.Config    tls
+//	TLS              TLSConfig          tls
 //	Memory           MemoryConfig       memory
 //	Distributor      DistributorConfig  distributor
 //	Ingester         IngesterConfig     ingester
@@ -27,7 +27,7 @@ import (
 //	Ingest           IngestConfig       ingest
 //	Storage          StorageConfig      storage
 //	Cache            CachesConfig       cache
-//	Memberlist       gossip.Config      memberlist
+//	Memberlist       MemberlistConfig   memberlist
 //	Overrides        OverridesConfig    overrides
 //	RingAdmin        RingAdminConfig    ring_admin
 //	Tenants          TenantsConfig      tenants

@@ -8,7 +8,6 @@ import (
 	"maps"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -16,14 +15,10 @@ import (
 	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
-// notForOutside marks a name that is exported only for other packages of this module.
-const notForOutside = "Not for use outside this module."
-
-// exportedAPI holds the compiled packages of the module.
+// exportedAPI holds the five public packages, compiled.
 type exportedAPI struct {
-	positions *token.FileSet
-	public    []*types.Package
-	aliased   map[*types.TypeName]bool // internal types that a public package has an alias for
+	public  []*types.Package
+	aliased map[*types.TypeName]bool // internal types that a public package has an alias for
 }
 
 func isInternal(p *types.Package) bool {
@@ -33,7 +28,11 @@ func isInternal(p *types.Package) bool {
 func loadExportedAPI(t *testing.T) *exportedAPI {
 	t.Helper()
 	const format = "{{.ImportPath}} {{.Export}}"
-	out, err := exec.CommandContext(t.Context(), "go", "list", "-export", "-f", format, module+"...").Output()
+	args := []string{"list", "-export", "-f", format}
+	for _, name := range public {
+		args = append(args, module+name)
+	}
+	out, err := exec.CommandContext(t.Context(), "go", args...).Output()
 	if err != nil {
 		t.Fatal("go list:", err)
 	}
@@ -43,17 +42,14 @@ func loadExportedAPI(t *testing.T) *exportedAPI {
 			files[path] = file
 		}
 	}
-	a := &exportedAPI{positions: token.NewFileSet(), aliased: map[*types.TypeName]bool{}}
-	packages := importer.ForCompiler(a.positions, "gc", func(path string) (io.ReadCloser, error) {
+	a := &exportedAPI{aliased: map[*types.TypeName]bool{}}
+	packages := importer.ForCompiler(token.NewFileSet(), "gc", func(path string) (io.ReadCloser, error) {
 		return os.Open(files[path])
 	})
 	for _, path := range slices.Sorted(maps.Keys(files)) {
 		p, err := packages.Import(path)
 		if err != nil {
 			t.Fatal(err)
-		}
-		if p.Name() == "main" || isInternal(p) || strings.HasPrefix(path, module+"cmd/") { // parts of the programs
-			continue
 		}
 		a.public = append(a.public, p)
 		for _, name := range p.Scope().Names() {
@@ -67,26 +63,6 @@ func loadExportedAPI(t *testing.T) *exportedAPI {
 		}
 	}
 	return a
-}
-
-// isMarked reports whether the comment above a declaration has the sentence notForOutside.
-func (a *exportedAPI) isMarked(t *testing.T, o types.Object) bool {
-	t.Helper()
-	at := a.positions.Position(o.Pos())
-	dir := strings.TrimPrefix(o.Pkg().Path(), module)
-	source, err := os.ReadFile(filepath.Join("../../..", dir, filepath.Base(at.Filename)))
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, line := range slices.Backward(strings.Split(string(source), "\n")[:at.Line-1]) {
-		if !strings.HasPrefix(strings.TrimSpace(line), "//") {
-			break
-		}
-		if strings.Contains(line, notForOutside) {
-			return true
-		}
-	}
-	return false
 }
 
 // parts returns the types that a type is made of, and its exported fields and methods. It does not look into named
@@ -118,7 +94,7 @@ func parts(x types.Type) (inner []types.Type, members []types.Object) {
 // check reports the internal types without an alias in the type of a name or of one of its members.
 func (a *exportedAPI) check(t *testing.T, name string, o types.Object) {
 	t.Helper()
-	if !o.Exported() || o.Pkg() == nil || !strings.HasPrefix(o.Pkg().Path(), module) || a.isMarked(t, o) {
+	if !o.Exported() || o.Pkg() == nil || !strings.HasPrefix(o.Pkg().Path(), module) {
 		return
 	}
 	todo := []types.Type{o.Type()}
@@ -132,8 +108,7 @@ func (a *exportedAPI) check(t *testing.T, name string, o types.Object) {
 	for ; len(todo) > 0; todo = todo[1:] {
 		named, ok := types.Unalias(todo[0]).(*types.Named)
 		if ok && isInternal(named.Obj().Pkg()) && !a.aliased[named.Obj()] {
-			t.Errorf("%s has the internal type %s: export an alias of it, or add %q to the comment",
-				name, named, notForOutside)
+			t.Errorf("%s has the internal type %s: export an alias of it", name, named)
 		}
 		inner, members := parts(todo[0])
 		todo = append(todo, inner...)
@@ -147,8 +122,8 @@ func (a *exportedAPI) check(t *testing.T, name string, o types.Object) {
 func TestExportedNamesHaveNoInternalTypes(t *testing.T) {
 	testsize.OnlyLong(t)
 	a := loadExportedAPI(t)
-	if len(a.public) < 50 {
-		t.Fatalf("got %d public packages, want at least 50", len(a.public))
+	if len(a.public) != len(public) {
+		t.Fatalf("got %d public packages, want %d", len(a.public), len(public))
 	}
 	for _, p := range a.public {
 		for _, name := range p.Scope().Names() {
