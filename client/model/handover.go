@@ -181,10 +181,11 @@ func (h *Handover) Text() string {
 	return subject + ": " + h.Waits
 }
 
-// Handovers returns those that the guard carries out: none if it is off or gone.
+// Handovers returns those that the guard carries out: none if it is off or gone. A guard can begin a handover before
+// it has stored its first heartbeat, so without a heartbeat, only a handover that is an hour old is left out.
 func (s *Snapshot) Handovers() []Handover {
-	if !s.Guard().Acts() {
-		return nil
+	abandoned := func(h Handover) bool {
+		return s.Guard().inactive() || (s.Guard() == nil && s.At.Sub(h.At) > refusalLife)
 	}
-	return slices.Clone(s.Probes().Handovers)
+	return slices.DeleteFunc(slices.Clone(s.Probes().Handovers), abandoned)
 }
