@@ -47,7 +47,7 @@ func (c *Client) Cover(ctx context.Context, s Search, all bool, now time.Time) (
 		return nil, cmp.Or[error](failed, model.Fail(model.CodeUsage, "", "name a range with --since or --start",
 			"this server cannot search everything that it stores, because it is not tempod"))
 	}
-	return &Coverage{Slices: []Search{s.within(traceapi.Range{})}, Pins: true}, nil
+	return nil, err
 }
 
 // cover returns searches that together find what one would without limits. On tempod, a search without a range reads

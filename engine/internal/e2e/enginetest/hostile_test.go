@@ -118,7 +118,8 @@ var commandArgs = map[string]string{
 	"ringctl-members": "members ingester -o wide", "ringctl-partition-activate": "partition activate 0 --dry-run", "ringctl-partition-deactivate": "partition deactivate 0 --dry-run",
 	"ringctl-partition-drain": "partition drain 0 --dry-run", "ringctl-partition-lock": "partition lock 0 --dry-run", "ringctl-partition-owner-remove": "partition owner remove tempod-0 --dry-run",
 	"ringctl-partition-remove": "partition remove 0 --dry-run", "ringctl-partition-unlock": "partition unlock 0 --dry-run", "ringctl-partitions": "partitions --owners",
-	"ringctl-plan-create": "plan create forget ingester tempod-0 --file " + os.DevNull, "ringctl-replicas": "replicas", "ringctl-rollout": "rollout ingester --stable-for 0s --max 1ms",
+	"ringctl-plan-create": "plan create forget ingester tempod-0 --file " + os.DevNull,
+	"ringctl-replicas":    "replicas", "ringctl-rollout": "rollout ingester",
 	"ringctl-serve": "serve --listen 127.0.0.1:0", "ringctl-simulate": "simulate ingester --add 1 --loads", "ringctl-status": "status --all-views", "ringctl-views": "views",
 	"ringctl-wait": "wait --for=healthy --max 1ms", "ringctl-watch": "watch --observe --for 1ms",
 
