@@ -2,6 +2,7 @@ package peer
 
 import (
 	"context"
+	"errors"
 	"math"
 
 	"google.golang.org/grpc"
@@ -50,7 +51,7 @@ func (c *Client) CheckRelease(ctx context.Context, addr string) error {
 		return lastValue(trailer, envelopeKey), err
 	})
 	if isOlder {
-		return olderRelease(addr)
+		return errors.New(status.Convert(olderRelease(addr)).Message())
 	}
 	return nil
 }
