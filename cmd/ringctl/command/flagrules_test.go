@@ -75,22 +75,20 @@ func TestFlagRulesNameFlags(t *testing.T) {
 func TestFlagsWithoutEffectAreRefused(t *testing.T) {
 	const id = "2f3e0cee77ae5dc9c17ade3689eb2e54"
 	for line, want := range map[string]string{
-		"members --gossip --rf 3":                 "--rf has no effect with --gossip",
-		"members --no-headers -o json":            "--no-headers has no effect with -o json",
-		"views --zone-aware true":                 "--zone-aware has no effect on ringctl views",
-		"status --kafka-config kafka.yaml":        "--kafka-config has no effect on ringctl status",
-		"can-stop a --release --strict":           "--strict has no effect with --release",
-		"rollout --stable-for 1m":                 "--stable-for requires --run",
-		"simulate --lose a --loads":               "--loads requires --remove",
-		"wait --for converged --ring ingester":    "--ring has no effect with --for=converged",
-		"explain zone-down --rf 3":                "--rf has no effect on ringctl explain",
-		"doctor --rule zone-down --window 5s":     "--window has no effect",
-		"forget a --dry-run --guard 1m":           "--guard has no effect with --dry-run",
-		"partition drain 1 --dry-run --follow 1h": "--follow has no effect with --dry-run",
-		"plan apply night.plan --yes":             "only --confirm confirms ringctl plan apply",
-		"history show a --since 1h --until 2h":    "--since is after --until",
-		"traces search " + id + " --limit 3":      "--limit has no effect with a trace ID",
-		"-o yaml":                                 "--output has no effect on ringctl",
+		"members --gossip --rf 3":              "--rf has no effect with --gossip",
+		"members --no-headers -o json":         "--no-headers has no effect with -o json",
+		"views --zone-aware true":              "--zone-aware has no effect on ringctl views",
+		"status --kafka-config kafka.yaml":     "--kafka-config has no effect on ringctl status",
+		"can-stop a --release --strict":        "--strict has no effect with --release",
+		"rollout --stable-for 1m":              "--stable-for requires --run",
+		"simulate --lose a --loads":            "--loads requires --remove",
+		"wait --for converged --ring ingester": "--ring has no effect with --for=converged",
+		"explain zone-down --rf 3":             "--rf has no effect on ringctl explain",
+		"doctor --rule zone-down --window 5s":  "--window has no effect",
+		"plan apply night.plan --yes":          "only --confirm confirms ringctl plan apply",
+		"history show a --since 1h --until 2h": "--since is after --until",
+		"traces search " + id + " --limit 3":   "--limit has no effect with a trace ID",
+		"-o yaml":                              "--output has no effect on ringctl",
 	} {
 		env, _, stderr := testEnv(strings.Fields(line)...)
 		env.Dial = func(context.Context, string) (net.Conn, error) { return nil, errors.New("no network") }

@@ -88,7 +88,6 @@ func newRootCommand(f *cli.Factory) *cobra.Command {
 		cli.UnusedWith("join advertise", "http kube namespace observe"),
 		cli.UnusedWith("from join advertise label assume-ready", "etcd consul"),
 		cli.UnusedWith("wait", "no-wait"),
-		cli.UnusedWith("wait no-wait guard follow", "dry-run"),
 		cli.Own(cli.Unused(cli.FormatFlags+" from")),
 		cli.UnusedWith("tls-ca tls-cert tls-key", "tls-cluster-secret tls-kube-secret"))
 	addTopics(root)
