@@ -1,11 +1,14 @@
 package product
 
-import "github.com/ringctl/ringctl/internal/cluster/ring"
+import (
+	"github.com/ringctl/ringctl/internal/cluster/ring"
+)
 
 // nativeExit needs no request over HTTP, because a call on the gossip port prepares it. It needs no wait either,
 // because the other replicas copy the spans from each other.
 var nativeExit = Exit{Source: "internal/cluster/ringapi/node.go, engine/internal/replication/replica/replica.go",
-	Evidence: Evidence{ExitCode: true, Source: "engine/internal/replication/replica/replica.go, engine/internal/app/assembly/run.go"}}
+	Evidence: Evidence{ExitCode: true,
+		Source: "engine/internal/replication/replica/replica.go, engine/internal/app/lifecycle/process.go"}}
 
 // tempod reports its waits, its unused rings and its traffic itself. Its rings are in the table RingTable of its
 // package config.

@@ -1,32 +1,30 @@
-package assembly
+package ringadmin
 
 import (
 	"context"
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"github.com/ringctl/ringctl/engine/internal/admin/ringadmin"
 )
 
 func TestPagesDoNotWaitForAClusterThatHangs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		responses, readings := make(chan string, 1), 0
-		h := newHeadlines(func(context.Context) (ringadmin.Headline, time.Duration) {
+		h := newHeadlines(func(context.Context) (Headline, time.Duration) {
 			readings++
 			select {
 			case text := <-responses:
-				return ringadmin.Headline{Text: text}, time.Second
+				return Headline{Text: text}, time.Second
 			case <-t.Context().Done():
-				return ringadmin.Headline{}, 0
+				return Headline{}, 0
 			}
 		})
-		go func() { _ = h.run(t.Context()) }()
+		go func() { _ = h.Run(t.Context()) }()
 		visit := func(after time.Duration, want string) {
 			t.Helper()
 			<-time.After(after)
 			began := time.Now()
-			if got := h.get(t.Context()).Text; got != want || time.Since(began) > headlineGrace {
+			if got := h.Get(t.Context()).Text; got != want || time.Since(began) > headlineGrace {
 				t.Fatalf("got %q after %s, want %q within %s", got, time.Since(began), want, headlineGrace)
 			}
 		}

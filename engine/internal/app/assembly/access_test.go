@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/ringctl/ringctl/engine/internal/app/server"
 	"github.com/ringctl/ringctl/internal/spans/auth"
 )
 
@@ -18,7 +19,7 @@ var openPaths = []string{"/", "/ready", "/metrics", "/status", "/status/", "/api
 	"/live-store/prepare-downscale", "/live-store/prepare-partition-downscale"}
 
 func isOpen(path string) bool {
-	if strings.HasPrefix(path, overridesPath) {
+	if strings.HasPrefix(path, server.OverridesPath) {
 		return false
 	}
 	for _, p := range openPaths {
@@ -38,10 +39,11 @@ func TestEveryRouteNeedsTheTokenOfItsTenant(t *testing.T) {
 	}
 	e := opened(t)
 	var err error
-	if e.tokens, err = auth.Open(auth.Config{File: file, MultiTenant: true}, e.log); err != nil {
+	e.ports.Tokens, err = auth.Open(auth.Config{File: file, MultiTenant: true}, e.log)
+	if err != nil {
 		t.Fatal(err)
 	}
-	h := e.apiHandler()
+	h := e.api().Handler()
 	code := func(path, token, orgID string) int {
 		r, w := httptest.NewRequest(http.MethodGet, path, http.NoBody), httptest.NewRecorder()
 		r.Header.Set("X-Scope-OrgID", orgID)
@@ -51,7 +53,7 @@ func TestEveryRouteNeedsTheTokenOfItsTenant(t *testing.T) {
 		h.ServeHTTP(w, r)
 		return w.Code
 	}
-	for _, pattern := range e.mux.patterns {
+	for _, pattern := range e.routes.Patterns() {
 		path := strings.TrimSuffix(pattern[strings.Index(pattern, "/"):], "{$}")
 		if got := code(path, "", "team-a"); (got == http.StatusUnauthorized) == isOpen(path) {
 			t.Errorf("%s without a token: %d", path, got)

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/app/rings"
 )
 
 // The machine has a NAT interface, whose address all machines share, and one that reaches the other machines.
@@ -37,7 +38,7 @@ func TestOneSettingChoosesBothAddresses(t *testing.T) {
 	} {
 		cfg := config.Default(config.TargetIngester, t.TempDir())
 		must(t, config.Parse(&cfg, []byte(text)))
-		inRings, inGossip := chooseHosts(&cfg, func(name string) []net.Addr { return addrs[name] }, resolve,
+		inRings, inGossip := rings.ChooseHosts(&cfg, func(name string) []net.Addr { return addrs[name] }, resolve,
 			slog.New(slog.DiscardHandler))
 		_, port := config.Announced(&cfg)
 		got := fmt.Sprintf("rings %q %d, gossip %q", inRings, port, inGossip)

@@ -1,12 +1,13 @@
 package assembly
 
 import (
-	"cmp"
 	"context"
 	"path/filepath"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/app/kafka"
+	"github.com/ringctl/ringctl/engine/internal/app/server"
 	"github.com/ringctl/ringctl/engine/internal/generator"
 	"github.com/ringctl/ringctl/engine/internal/generator/forwarder"
 	"github.com/ringctl/ringctl/engine/internal/generator/remotewrite"
@@ -22,12 +23,13 @@ func (e *Engine) openGenerator() error {
 	c := e.cfg.Generator
 	log := e.log.With("part", "metrics-generator")
 	w, err := remotewrite.Open(remotewrite.Config{
-		Dir: filepath.Join(c.Storage.Path, "queue"), Endpoints: c.Storage.RemoteWrite, QueueBytes: c.Storage.MaxQueueBytes, FlushDeadline: c.Storage.FlushDeadline,
+		Dir: filepath.Join(c.Storage.Path, "queue"), Endpoints: c.Storage.RemoteWrite,
+		QueueBytes: c.Storage.MaxQueueBytes, FlushDeadline: c.Storage.FlushDeadline,
 		TenantHeader: c.Storage.AddOrgID && e.cfg.MultiTenant,
 		Headers: func(tenantID string) map[string]string {
-			return e.limits.limits(tenantID).MetricsGenerator.RemoteWriteHeaders
+			return e.limits.For(tenantID).MetricsGenerator.RemoteWriteHeaders
 		},
-	}, log, e.reg)
+	}, log, e.life.Metrics)
 	if err != nil {
 		return err
 	}
@@ -36,46 +38,46 @@ func (e *Engine) openGenerator() error {
 		samples = w
 	}
 	e.generator, err = generator.Open(generator.Config{
-		Dir: filepath.Join(c.Storage.Path, "series"), CollectionInterval: c.Registry.CollectionInterval, StaleDuration: c.Registry.StaleDuration,
-		MaxLabelValue: c.Registry.MaxLabelValueLength, Slack: c.Slack, Processor: c.Processor, ExternalLabels: c.Registry.ExternalLabels,
+		Dir: filepath.Join(c.Storage.Path, "series"), CollectionInterval: c.Registry.CollectionInterval,
+		StaleDuration: c.Registry.StaleDuration, MaxLabelValue: c.Registry.MaxLabelValueLength, Slack: c.Slack,
+		Processor: c.Processor, ExternalLabels: c.Registry.ExternalLabels,
 		MaxLabelName: c.Registry.MaxLabelNameLength, Limiter: c.Limiter, MaxSeriesBytes: c.MaxSeriesBytes,
-		MaxPendingBytes: c.MaxPendingBytes,
-		Instance:        e.cfg.Instance.ID, TenantLabel: c.TenantLabel, MultiTenant: e.cfg.MultiTenant, Limits: e.limits.limits,
-	}, samples, log, e.reg)
+		MaxPendingBytes: c.MaxPendingBytes, Instance: e.cfg.Instance.ID, TenantLabel: c.TenantLabel,
+		MultiTenant: e.cfg.MultiTenant, Limits: e.limits.For,
+	}, samples, log, e.life.Metrics)
 	if err != nil {
 		return err
 	}
-	if _, err := e.rings.join(config.RingGenerator); err != nil {
+	if _, err := e.rings.Join(config.RingGenerator); err != nil {
 		return err
 	}
 	join, err := e.generatorGroup()
 	if err != nil {
 		return err
 	}
-	e.services = append(e.services, service{"remote write", w.Run}, service{"metrics-generator", func(ctx context.Context) error {
+	e.life.Add("remote write", w.Run)
+	e.life.Add("metrics-generator", func(ctx context.Context) error {
 		spans, err := join()
 		if err != nil {
 			return err
 		}
 		return e.generator.Run(ctx, spans)
-	}})
-	e.takeRingServices()
-	e.mux.Handle("GET "+generatedPath, e.generator)
+	})
+	e.rings.AddServices()
+	e.routes.Handle("GET "+server.GeneratedPath, e.generator)
 	return nil
 }
 
-// generatedPath is the page with the metrics of all tenants.
-const generatedPath = "/metrics/generated"
-
-// generatorGroup returns a function that lets the generator read the span log, or returns nil if distributors push all spans.
+// generatorGroup returns a function that lets the generator read the span log. That function returns nil if
+// distributors push all spans.
 func (e *Engine) generatorGroup() (join func() (generator.SpanLog, error), err error) {
 	if e.spans == nil || e.cfg.Generator.RingMode == "" {
 		return func() (generator.SpanLog, error) { return nil, nil }, nil
 	}
-	c := spanlog.GroupConfig{Group: generatorGroup(&e.cfg), Member: e.cfg.Instance.ID,
+	c := spanlog.GroupConfig{Group: kafka.GeneratorGroup(e.cfg), Member: e.cfg.Instance.ID,
 		Assigned: e.generator.Assigned, Release: e.generator.Release}
 	if e.cfg.Generator.RingMode == config.RingModeGenerator {
-		owned, err := e.rings.ownPartition(config.RingGenerators, nil, nil)
+		owned, err := e.rings.OwnPartition(config.RingGenerators, nil, nil)
 		if err != nil {
 			return nil, err
 		}
@@ -90,21 +92,20 @@ func (e *Engine) generatorGroup() (join func() (generator.SpanLog, error), err e
 	}, nil
 }
 
-// generatorGroup returns the consumer group of the generators.
-func generatorGroup(c *config.Config) string {
-	return cmp.Or(c.Ingest.Kafka.ConsumerGroup, generator.Group)
-}
-
 // firstRead is the age of the spans with which the first generator of a cluster starts.
 const firstRead = 10 * time.Minute
 
 // openForwarder connects the distributor of this process with the generators.
 func (e *Engine) openForwarder() (*forwarder.Forwarder, error) {
-	w, err := e.rings.watch(config.RingGenerator)
+	w, err := e.rings.Watch(config.RingGenerator)
 	if err != nil {
 		return nil, err
 	}
-	return forwarder.New(forwarder.Config{QueueBytes: e.cfg.Generator.MaxQueueBytes, PushTimeout: 10 * time.Second, Grace: 10 * time.Second}, forwarder.Deps{
-		Ring: w, Pusher: e.peers, Limits: e.limits.limits, Now: time.Now, Log: e.log.With("part", "forwarder"), Registerer: e.reg,
+	c := forwarder.Config{
+		QueueBytes: e.cfg.Generator.MaxQueueBytes, PushTimeout: 10 * time.Second, Grace: 10 * time.Second,
+	}
+	return forwarder.New(c, forwarder.Deps{
+		Ring: w, Pusher: e.peers, Limits: e.limits.For, Now: time.Now,
+		Log: e.log.With("part", "forwarder"), Registerer: e.life.Metrics,
 	}), nil
 }

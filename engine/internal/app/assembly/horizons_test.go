@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/app/horizon"
 )
 
 func TestHorizonsFollowTheLongestWayToABlock(t *testing.T) {
@@ -20,7 +21,8 @@ func TestHorizonsFollowTheLongestWayToABlock(t *testing.T) {
 	} {
 		cfg := config.Default(config.TargetAll, t.TempDir())
 		err := config.Parse(&cfg, []byte(text))
-		if got := [2]time.Duration{recentFor(&cfg) / time.Minute, lookback(&cfg) / time.Minute}; err != nil || got != want {
+		got := [2]time.Duration{horizon.RecentFor(&cfg) / time.Minute, horizon.Lookback(&cfg) / time.Minute}
+		if err != nil || got != want {
 			t.Errorf("%s: got %d and the error %v, want %d", text, got, err, want)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/app/ports"
 	"github.com/ringctl/ringctl/internal/support/security"
 )
 
@@ -30,7 +31,7 @@ func TestCertificateNeedsTheNameOfNodes(t *testing.T) {
 			t.Fatal(err)
 		}
 		c := config.Default(tt.target, t.TempDir())
-		if err := checkNodeName(&c, certs.Dialing()); (err != nil) != tt.refused {
+		if err := ports.CheckNodeName(&c, certs.Dialing()); (err != nil) != tt.refused {
 			t.Errorf("%+v: got %v", tt, err)
 		}
 	}

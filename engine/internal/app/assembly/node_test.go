@@ -14,7 +14,7 @@ import (
 func TestNode(t *testing.T) {
 	e := opened(t)
 	var n ringapi.Node
-	if err := json.Unmarshal([]byte(e.mux.read(t, ringapi.PathNode)), &n); err != nil {
+	if err := json.Unmarshal([]byte(read(t, e, ringapi.PathNode)), &n); err != nil {
 		t.Fatal(err)
 	}
 	if !slices.Equal(n.Instances, []string{"node-1"}) || n.NotReady == "" {
@@ -23,7 +23,7 @@ func TestNode(t *testing.T) {
 	if want := []string{config.RingLiveStore, config.RingPartitions}; !slices.Equal(n.Unused, want) {
 		t.Errorf("unused rings: got %v, want %v", n.Unused, want)
 	}
-	for _, settings := range []string{n.Settings, e.mux.read(t, "/status/config")} {
+	for _, settings := range []string{n.Settings, read(t, e, "/status/config")} {
 		if !strings.Contains(settings, "replication_factor: 1") {
 			t.Errorf("got the settings %s, want the effective replication factor 1", settings)
 		}

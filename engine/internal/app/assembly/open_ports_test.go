@@ -6,15 +6,9 @@ import (
 	"net"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/internal/read/frontend"
+	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/app/ports"
 )
-
-type boundTo struct {
-	net.Listener
-	ip net.IP
-}
-
-func (l boundTo) Addr() net.Addr { return &net.TCPAddr{IP: l.ip, Port: 3200} }
 
 func TestAnAPIThatIsOpenByDefaultIsReported(t *testing.T) {
 	for _, c := range []struct {
@@ -22,9 +16,10 @@ func TestAnAPIThatIsOpenByDefaultIsReported(t *testing.T) {
 		want              bool
 	}{{"", "::", true}, {"", "127.0.0.1", false}, {"0.0.0.0", "0.0.0.0", false}} {
 		var log bytes.Buffer
-		e := &Engine{log: slog.New(slog.NewTextHandler(&log, nil)), frontend: new(frontend.Frontend)}
-		e.cfg.Server.HTTPAddress, e.http = c.configured, boundTo{ip: net.ParseIP(c.bound)}
-		if e.warnOpenAPI(); (log.Len() > 0) != c.want {
+		cfg := config.Default(config.TargetAll, "data")
+		cfg.Server.HTTPAddress = c.configured
+		ports.WarnOpenAPI(&cfg, &net.TCPAddr{IP: net.ParseIP(c.bound), Port: 3200}, slog.New(slog.NewTextHandler(&log, nil)))
+		if (log.Len() > 0) != c.want {
 			t.Errorf("%+v: got the log %q", c, log.String())
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"github.com/google/jsonschema-go/jsonschema"
 
 	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/app/server"
 	"github.com/ringctl/ringctl/engine/internal/read/frontend/tempopb"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 	"github.com/ringctl/ringctl/internal/spans/traceapi"
@@ -158,9 +159,11 @@ func tenantOperations() []operation {
 		{route: "DELETE /api/overrides", summary: "Remove the tenant's own limits", params: "X-Scope-OrgID If-Match"},
 		{route: "POST /api/mcp", summary: "Call the Model Context Protocol", params: "X-Scope-OrgID",
 			body: object{"jsonrpc": "2.0", "id": 1, "method": "tools/list"}, returns: anyObject, shows: "traceql"},
-		{route: "GET " + usagePath, summary: "Get the received bytes by the attributes of cost attribution", returns: plainText,
-			shows: "tempo_usage_tracker_bytes_received_total{service_name="},
-		{route: "GET " + generatedPath, summary: "Get the metrics made of spans", params: "tenant", returns: plainText},
+		{route: "GET " + server.UsagePath, summary: "Get the received bytes by the attributes of cost attribution",
+			returns: plainText,
+			shows:   "tempo_usage_tracker_bytes_received_total{service_name="},
+		{route: "GET " + server.GeneratedPath, summary: "Get the metrics made of spans", params: "tenant",
+			returns: plainText},
 	}
 }
 

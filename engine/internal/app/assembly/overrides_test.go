@@ -11,6 +11,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/app/limits"
 )
 
 func TestLimitsWithoutEffectAreNamed(t *testing.T) {
@@ -20,11 +21,13 @@ func TestLimitsWithoutEffectAreNamed(t *testing.T) {
 		t.Fatal(err)
 	}
 	var log bytes.Buffer
-	o, err := openOverrides(config.OverridesConfig{Defaults: config.Default(config.TargetAll, "data").Overrides.Defaults, File: file}, slog.New(slog.NewTextHandler(&log, nil)), prometheus.NewRegistry())
+	cfg := config.Default(config.TargetAll, "data")
+	cfg.Overrides.File = file
+	o, err := limits.Open(&cfg, slog.New(slog.NewTextHandler(&log, nil)), prometheus.NewRegistry())
 	if err != nil {
 		t.Fatal(err)
 	}
-	if o.limits("loud").Ingestion.RateLimitBytes != 1000 || o.limits("calm").Ingestion.WritePath != config.PathPartitions {
+	if o.For("loud").Ingestion.RateLimitBytes != 1000 || o.For("calm").Ingestion.WritePath != config.PathPartitions {
 		t.Error("the limits of the tenants were not read")
 	}
 	said := log.String()

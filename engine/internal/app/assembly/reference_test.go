@@ -67,7 +67,7 @@ func runEveryFeature(t *testing.T) *Engine {
 	ended := make(chan error, 1)
 	go func() { ended <- e.Run(t.Context()) }()
 	t.Cleanup(func() { must(t, <-ended) })
-	await.Until(t, "the process is ready", e.ready.err)
+	await.Until(t, "the process is ready", e.Ready)
 	return e
 }
 
@@ -93,7 +93,7 @@ func describeMetrics(t *testing.T, e *Engine) map[string]metricInfo {
 	t.Helper()
 	descs := make(chan *prometheus.Desc)
 	go func() {
-		e.reg.Describe(descs)
+		e.life.Metrics.Describe(descs)
 		close(descs)
 	}()
 	all := map[string]metricInfo{}

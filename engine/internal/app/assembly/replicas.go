@@ -10,33 +10,18 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/app/horizon"
+	"github.com/ringctl/ringctl/engine/internal/app/rings"
+	"github.com/ringctl/ringctl/engine/internal/app/shutdown"
 	"github.com/ringctl/ringctl/engine/internal/node/membership"
 	"github.com/ringctl/ringctl/engine/internal/node/peer"
-	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/engine/internal/replication/livestore"
 	"github.com/ringctl/ringctl/engine/internal/replication/register"
 	"github.com/ringctl/ringctl/engine/internal/replication/replica"
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
 	"github.com/ringctl/ringctl/engine/internal/storage/recent"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
-	"github.com/ringctl/ringctl/internal/cluster/ring"
-	"github.com/ringctl/ringctl/internal/spans/tenant"
-	"github.com/ringctl/ringctl/internal/spans/trace"
 )
-
-// longestPoll bounds storage.trace.blocklist_poll. Tempo lists all blocks and polls every 5 minutes; a poll here reads one small
-// object per tenant.
-const longestPoll = time.Minute
-
-// keepPolledBlocks makes replicas keep their blocks until every querier has found them in the bucket, also with an index that is
-// about to become stale because no backend worker runs. Otherwise spans would be missing in results without a notice.
-func keepPolledBlocks(c *config.Config) {
-	poll := &c.Storage.Trace.Poll
-	*poll = min(*poll, longestPoll)
-	for _, r := range []*config.RecentConfig{&c.Ingester.Recent, &c.LiveStore.Recent} {
-		r.KeepBlocks = max(r.KeepBlocks, listedAfter(*poll))
-	}
-}
 
 // openIngester replays the log of the ingester, if this process runs one, and joins its ring.
 func (e *Engine) openIngester() error {
@@ -48,23 +33,28 @@ func (e *Engine) openIngester() error {
 		if instance == nil {
 			return 0, 0
 		}
-		return healthy(instance), instance.Ring().Config().ReplicationFactor
+		return rings.CountHealthy(instance), instance.Ring().Config().ReplicationFactor
 	})
 	if err != nil {
 		return err
 	}
-	if instance, err = e.rings.join(config.RingIngester); err != nil {
+	if instance, err = e.rings.Join(config.RingIngester); err != nil {
 		return err
 	}
-	r := e.newReplica(config.TargetIngester, peer.RoleIngester, e.cfg.Ingester.Recent, store,
-		replica.NewPlacement(instance.Ring, nil), func() uint64 { return instance.Ring().OwnersHash() }, nil, nil)
-	e.keepRecord(config.TargetIngester, instance, register.OwnConfig{Replica: r, Pushed: store, Done: drainedOf(instance)})
+	r := e.newReplica(config.TargetIngester, e.cfg.Ingester.Recent, store, replica.Config{
+		Role: peer.RoleIngester, Placement: replica.NewPlacement(instance.Ring, nil),
+		View: func() uint64 { return instance.Ring().OwnersHash() },
+	})
+	record := register.OwnConfig{Replica: r, Pushed: store, Done: shutdown.DrainedOf(instance)}
+	e.keepRecord(config.TargetIngester, instance, record)
 	e.addReplica(config.TargetIngester, peer.RoleIngester, r, replica.NewIngester(r, instance))
-	e.ready.add("spans of other ingesters", r.CaughtUp)
-	e.handovers = append(e.handovers, e.handOverIngester(instance))
-	e.services = append(e.services, e.flushWhileReadOnly(instance, store))
+	e.life.Ready.Add("spans of other ingesters", r.CaughtUp)
+	e.shutdown.AddIngester(instance, e.rings)
+	e.life.Add("upload of a read-only ingester", func(ctx context.Context) error {
+		return e.uploads.FlushWhileReadOnly(ctx, instance, store)
+	})
 	if len(store.Tenants()) > 0 {
-		e.uploads.add(upload{at: time.Now()}) // those before the start
+		e.uploads.Add("", "") // those before the start
 	}
 	return nil
 }
@@ -84,13 +74,13 @@ func (e *Engine) openLiveStore() error {
 	if err != nil {
 		return err
 	}
-	instance, err := e.rings.join(config.RingLiveStore)
+	instance, err := e.rings.Join(config.RingLiveStore)
 	if err != nil {
 		return err
 	}
 	var follower replica.Follower
-	owned, err = e.rings.ownPartition(config.RingPartitions, func() bool { return e.partitionsUnused(store) },
-		func() error { return e.readable(follower) })
+	isUnused := func() bool { return e.partitionsUnused(store) }
+	owned, err = e.rings.OwnPartition(config.RingPartitions, isUnused, func() error { return e.readable(follower) })
 	if err != nil {
 		return err
 	}
@@ -98,8 +88,11 @@ func (e *Engine) openLiveStore() error {
 		return err
 	}
 	owners := livestore.NewOwners(owned.ID(), owned.Ring, instance.Ring)
-	r := e.newReplica(config.TargetLiveStore, peer.RoleLiveStore, e.cfg.LiveStore.Recent, store, replica.NewPlacement(owners.Ring, nil),
-		func() uint64 { return owned.Ring().OwnersHash() }, func() int64 { return owned.Ring().LastChange() }, follower)
+	r := e.newReplica(config.TargetLiveStore, e.cfg.LiveStore.Recent, store, replica.Config{
+		Role: peer.RoleLiveStore, Placement: replica.NewPlacement(owners.Ring, nil), Follower: follower,
+		View:     func() uint64 { return owned.Ring().OwnersHash() },
+		ViewTime: func() int64 { return owned.Ring().LastChange() },
+	})
 	record := register.OwnConfig{Replica: r, Pushed: store, Done: owned.Retired}
 	record.Holder.Partition = owned.ID()
 	if f, ok := follower.(*livestore.Follower); ok {
@@ -107,123 +100,95 @@ func (e *Engine) openLiveStore() error {
 	}
 	e.keepRecord(config.TargetLiveStore, instance, record)
 	e.addReplica(config.TargetLiveStore, peer.RoleLiveStore, r, livestore.New(r, owned, time.Now))
-	h := &liveStoreHandover{engine: e, instance: instance, owned: owned, replica: r}
-	e.handovers = append(e.handovers, handover{config.TargetLiveStore, h.run})
+	e.shutdown.AddLiveStore(shutdown.LiveStore{
+		Instance: instance, Partition: owned, Gossip: e.rings, IsUnused: isUnused, Flush: store.Flush, Kafka: e.spans,
+		KafkaIsDefault: e.cfg.Distributor.WritePath == config.PathKafka, VisibleAfter: horizon.VisibleAfter(e.cfg),
+	})
 	return nil
 }
 
-// partitionsUnused reports whether the live-store runs only as a part of target all: no tenant writes to partitions, and its store
-// is empty.
+// partitionsUnused reports whether the live-store runs only as a part of target all: no tenant writes to partitions,
+// and its store is empty.
 func (e *Engine) partitionsUnused(store *recent.Store) bool {
-	if !e.cfg.Has(config.TargetAll) || e.cfg.UsesKafka() || len(store.Tenants()) > 0 {
-		return false
-	}
-	tenants := append(e.limits.ofOperator().Tenants(), tenant.Wildcard)
-	return !slices.ContainsFunc(tenants, func(id string) bool { return e.writePath(id) != config.PathReplicated })
+	return e.cfg.Has(config.TargetAll) && !e.cfg.UsesKafka() && len(store.Tenants()) == 0 &&
+		slices.Equal(e.limits.WritePaths(), []string{config.PathReplicated})
 }
 
 // flushConcurrency lets a store upload the blocks of 1,000 tenants, with four requests of 100 ms each, in 13 s. That is
 // within the time of a shutdown, and of a section of the span log.
 const flushConcurrency = 32
 
-func (e *Engine) openStore(name string, c config.RecentConfig, among func() (replicas, copies int)) (*recent.Store, error) {
-	limits := func(tenantID string) recent.Limits {
-		l, replicas, copies := e.limits.limits(tenantID), 0, 0
+// openStore replays the log of a replica. among counts the replicas that share the limits, and the copies of a span.
+func (e *Engine) openStore(
+	name string, c config.RecentConfig, among func() (replicas, copies int),
+) (*recent.Store, error) {
+	limitsOf := func(tenantID string) recent.Limits {
+		l, replicas, copies := e.limits.For(tenantID), 0, 0
 		if l.Ingestion.MaxGlobalTracesPerUser != 0 { // counting visits every instance, for each export
 			replicas, copies = among()
 		}
 		return replica.Limits(l, replicas, copies)
 	}
-	store, err := recent.Open(e.accounted(recent.Config{
-		Dir: filepath.Join(e.cfg.Storage.Trace.WAL.Path, name), MaxRows: c.MaxBlockSpans, MaxAge: c.MaxBlockAge, HoldBack: c.TraceIdle,
-		TenantBytes: c.MaxTenantBytes, NodeBytes: c.MaxNodeBytes, KeepLocal: c.KeepBlocks, Upload: e.uploader(name), Limits: limits,
-		FlushConcurrency: flushConcurrency, Scarce: e.accountant.IsScarce,
-		Disk: e.disks.wal, BucketDisk: e.disks.blocks, Removed: e.isRemoved,
+	upload := func(ctx context.Context, tenantID, dir string, m *block.Meta) error {
+		err := e.storage.UploadOfReplica(ctx, tenantID, dir, m)
+		if err == nil && name == config.TargetIngester {
+			e.uploads.Add(tenantID, m.ID)
+		}
+		return err
+	}
+	store, err := recent.Open(e.memory.accounted(recent.Config{
+		Dir: filepath.Join(e.cfg.Storage.Trace.WAL.Path, name), MaxRows: c.MaxBlockSpans, MaxAge: c.MaxBlockAge,
+		HoldBack: c.TraceIdle, TenantBytes: c.MaxTenantBytes, NodeBytes: c.MaxNodeBytes, KeepLocal: c.KeepBlocks,
+		Upload: upload, Limits: limitsOf, FlushConcurrency: flushConcurrency, Scarce: e.memory.accountant.IsScarce,
+		Disk: e.storage.WALDisk, BucketDisk: e.storage.BlocksDisk, Removed: e.storage.IsRemoved,
 	}), e.log.With("component", name), e.componentMetrics(name))
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
-	e.closers = append(e.closers, store.Close)
+	e.life.OnClose(store.Close)
 	if store.HasSetAside() {
-		e.services = append(e.services, e.removeSetAside(store))
+		e.storage.RemoveSetAside(store)
 	}
 	return store, nil
 }
 
-func (e *Engine) newReplica(name string, role peer.Role, c config.RecentConfig, store *recent.Store, placement *replica.Placement,
-	view func() uint64, viewTime func() int64, follower replica.Follower) *replica.Replica {
-	return replica.New(replica.Config{
-		ID: e.cfg.Instance.ID, Role: role, Placement: placement, BlocksAfter: untilListed(&e.cfg, untilCut(c)),
-		FlushOnShutdown: c.FlushOnShutdown, Threads: e.shares.Threads, Admit: e.admitTenant,
-		Now: time.Now, View: view, ViewTime: viewTime, Follower: follower, Overrides: e.replicaOverrides(role),
-	}, store, e.blocks(), e.peers, e.log.With("component", name), e.componentMetrics(name))
+// newReplica completes rc with what is the same for both roles.
+func (e *Engine) newReplica(
+	name string, c config.RecentConfig, store *recent.Store, rc replica.Config,
+) *replica.Replica {
+	rc.ID, rc.Now, rc.Threads = e.cfg.Instance.ID, time.Now, e.memory.shares.Threads
+	rc.BlocksAfter, rc.FlushOnShutdown = horizon.InBlocks(e.cfg, c), c.FlushOnShutdown
+	rc.Admit, rc.Overrides = e.tenants.admit, e.limits.ForReplica(rc.Role)
+	blocks := e.storage.Blocks(e.replicas)
+	return replica.New(rc, store, blocks, e.peers, e.log.With("component", name), e.componentMetrics(name))
 }
 
-// recentSpans counts the spans of a trace in each replica of this process.
-func (e *Engine) recentSpans(ctx context.Context, tenantID string, id trace.ID) (map[string]int, error) {
-	out := map[string]int{}
-	for role, r := range e.replicas {
-		response, err := r.Query(ctx, &query.Request{Tenant: tenantID, TraceID: &id})
-		if err != nil {
-			return nil, err
-		}
-		var spans trace.Batch
-		if err := spans.Reset(response.Trace); err != nil {
-			return nil, err
-		}
-		out[map[peer.Role]string{peer.RoleIngester: config.TargetIngester, peer.RoleLiveStore: config.TargetLiveStore}[role]] = spans.Spans()
+// keepRecord keeps the record of a replica's disk. It must come before the service of the replica is added, so that the
+// last record follows the last upload.
+func (e *Engine) keepRecord(name string, instance *membership.Instance, c register.OwnConfig) {
+	if !e.cfg.Clustered() {
+		return
 	}
-	return out, nil
-}
-
-// ringsWithOutdatedSpans returns [ringapi.Node].OutdatedIn.
-func (e *Engine) ringsWithOutdatedSpans() (rings []string) {
-	if r := e.replicas[peer.RoleIngester]; r != nil && r.Store().HasAnyOutdated() {
-		rings = append(rings, config.RingIngester)
+	c.Holder.Ring, c.Holder.Instance, c.Holder.Zone = name, e.cfg.Instance.ID, e.cfg.Instance.Zone
+	if e.rings.Cluster != nil {
+		c.Holder.Gossip = e.rings.Cluster.Addr()
 	}
-	if r := e.replicas[peer.RoleLiveStore]; r != nil && r.Store().HasAnyOutdated() {
-		rings = append(rings, config.RingLiveStore)
-	}
-	return rings
+	c.File, c.Publish = filepath.Join(e.cfg.Storage.Trace.WAL.Path, name, "disk-id"), instance.SetMarks
+	own := e.register.Keep(c)
+	e.shutdown.AddRecord(own)
+	e.life.Ready.Add("replaced disks of ring "+name, own.Ready)
+	e.life.Add("record of the "+name, own.Run)
 }
 
 // addReplica registers a replica. Its service starts before those of its rings and stops after them.
 func (e *Engine) addReplica(name string, role peer.Role, r *replica.Replica, component peer.Replica) {
-	e.replicas[role], e.components[role] = r, component
-	e.ready.add(name, r.Store().Ready)
-	e.services = append(e.services, service{name, r.Run})
-	e.takeRingServices()
+	e.replicas[role], e.served[role] = r, component
+	e.life.Ready.Add(name, r.Store().Ready)
+	e.life.Add(name, r.Run)
+	e.rings.AddServices()
 }
 
 // componentMetrics labels the metrics of components that a process may have twice.
 func (e *Engine) componentMetrics(name string) prometheus.Registerer {
-	return prometheus.WrapRegistererWith(prometheus.Labels{"component": name}, e.reg)
-}
-
-// uploader returns the function that uploads the blocks of a component.
-func (e *Engine) uploader(name string) func(ctx context.Context, tenantID, dir string, m *block.Meta) error {
-	return func(ctx context.Context, tenantID, dir string, m *block.Meta) error {
-		send := e.uploadBesideReserve
-		if e.disks.blocks == e.disks.wal { // the store has kept room for it
-			send = e.uploadBlock
-		}
-		err := send(ctx, tenantID, dir, m)
-		if err == nil && name == config.TargetIngester {
-			e.uploads.add(upload{tenantID, m.ID, time.Now()})
-		}
-		return err
-	}
-}
-
-func (e *Engine) shardSize(tenantID string) int {
-	return e.limits.limits(tenantID).Ingestion.TenantShardSize
-}
-
-// healthy counts the healthy instances of the ring that i is in.
-func healthy(i *membership.Instance) int {
-	rs, err := i.Ring().Writable().AllHealthy(ring.WriteNoExtend, time.Now())
-	if err != nil {
-		return 1
-	}
-	return len(rs.Instances)
+	return prometheus.WrapRegistererWith(prometheus.Labels{"component": name}, e.life.Metrics)
 }

@@ -127,16 +127,16 @@ func TestResponsesMatchOpenAPI(t *testing.T) {
 	called, etag := map[string]bool{}, "0"
 	for _, op := range operations() {
 		method, target := op.example()
-		resp, body := send(t, method, "http://"+e.http.Addr().String()+target, etag, op.body)
+		resp, body := send(t, method, "http://"+e.ports.HTTP.Addr().String()+target, etag, op.body)
 		if want := cmp.Or(op.refused, op.status, 200); resp.StatusCode != want || !strings.Contains(string(body), op.shows) {
 			t.Errorf("%s: got %s %.500s, want %d with %q", op.route, resp.Status, body, want, op.shows)
 		} else if err := doc.validate(op.route, resp.StatusCode, resp.Header.Get("Content-Type"), body); err != nil {
 			t.Errorf("%s: %v\n%.500s", op.route, err, body)
 		}
-		_, pattern := e.mux.Handler(resp.Request)
+		_, pattern := e.routes.Handler(resp.Request)
 		called[pattern], etag = true, cmp.Or(resp.Header.Get("ETag"), etag)
 	}
-	for _, pattern := range e.mux.patterns {
+	for _, pattern := range e.routes.Patterns() {
 		if !called[pattern] {
 			t.Errorf("%s is not documented: add it to operations_test.go and run make reference", pattern)
 		}

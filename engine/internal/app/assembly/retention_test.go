@@ -12,9 +12,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/app/limits"
 	"github.com/ringctl/ringctl/engine/internal/storage/catalog/catalogtest"
 	"github.com/ringctl/ringctl/engine/internal/upkeep/compactor"
-	"github.com/ringctl/ringctl/engine/internal/upkeep/retention"
 )
 
 // Each case starts backend workers on one bucket in turn, and checks the retention of the tenant "a" in each.
@@ -71,11 +71,11 @@ func startWorker(t *testing.T, b *catalogtest.Bucket, configuration, overrides s
 	must(t, config.Parse(&cfg, []byte(configuration)))
 	cfg.Overrides.File = filepath.Join(dir, "overrides.yaml")
 	must(t, os.WriteFile(cfg.Overrides.File, []byte("overrides: {"+overrides+"}"), 0o600))
-	limits, err := openOverrides(cfg.Overrides, log, prometheus.NewRegistry())
+	perTenant, err := limits.Open(&cfg, log, prometheus.NewRegistry())
 	must(t, err)
-	r := &retentions{cfg: &cfg, limits: limits, record: retention.NewRecord(b, log), log: log}
-	r.update(t.Context())
-	rules, _ := r.compaction("a", compactionRules(&cfg))
+	r := limits.NewRetentions(perTenant, b, nil, log)
+	r.Update(t.Context())
+	rules, _ := r.Compaction("a", limits.CompactionRules(&cfg))
 	return rules, out.String()
 }
 

@@ -4,6 +4,8 @@ import (
 	"net"
 	"strings"
 	"testing"
+
+	"github.com/ringctl/ringctl/engine/internal/app/rings"
 )
 
 func TestReachableHost(t *testing.T) {
@@ -17,7 +19,7 @@ func TestReachableHost(t *testing.T) {
 		for ip := range strings.FieldsSeq(tc.own) {
 			own = append(own, &net.IPNet{IP: net.ParseIP(ip)})
 		}
-		if got := reachableHost(tc.listen, own); got != tc.want {
+		if got := rings.ReachableHost(tc.listen, own); got != tc.want {
 			t.Errorf("%q on %s: got %q, want %q", tc.listen, tc.own, got, tc.want)
 		}
 	}

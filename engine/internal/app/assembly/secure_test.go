@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"io/fs"
 	"log/slog"
-	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -17,6 +15,8 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/app/preflight"
+	"github.com/ringctl/ringctl/engine/internal/app/status"
 )
 
 func TestReadableSecretsAreReported(t *testing.T) {
@@ -35,17 +35,17 @@ func TestReadableSecretsAreReported(t *testing.T) {
 		return path
 	}
 	var log bytes.Buffer
-	e := &Engine{log: slog.New(slog.NewTextHandler(&log, nil)), cfg: config.Default(config.TargetAll, dir)}
-	e.cfg.TLS.KeyPath, e.cfg.Tenants.TokenFile = write("node.key", 0o640), write("tokens", 0o644)
-	e.warnReadableSecrets()
+	logger, cfg := slog.New(slog.NewTextHandler(&log, nil)), config.Default(config.TargetAll, dir)
+	cfg.TLS.KeyPath, cfg.Tenants.TokenFile = write("node.key", 0o640), write("tokens", 0o644)
+	preflight.WarnReadableSecrets(&cfg, logger)
 	if text := log.String(); strings.Count(text, "\n") != 1 || !strings.Contains(text, "tenants.token_file") {
 		t.Errorf("log: %s", text)
 	}
 	log.Reset()
-	if err := config.ReadFile(&e.cfg, write("tempod.yaml", 0o644), false); err != nil {
+	if err := config.ReadFile(&cfg, write("tempod.yaml", 0o644), false); err != nil {
 		t.Fatal(err)
 	}
-	e.warnReadableSecrets()
+	preflight.WarnReadableSecrets(&cfg, logger)
 	if text := log.String(); !strings.Contains(text, "tempod.yaml") {
 		t.Errorf("log: %s", text)
 	}
@@ -81,40 +81,6 @@ func TestOnlyTheOwnerReadsData(t *testing.T) {
 	}
 }
 
-func TestAdminListenerChecksTheHost(t *testing.T) {
-	h := localHost(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
-	for host, want := range map[string]int{"localhost:3201": 200, "LOCALHOST": 200, "127.0.0.1:3201": 200, "[::1]:3201": 200, "10.0.0.1": 200,
-		"rebound.example:3201": 421, "localhost.example": 421, "": 421} {
-		r, w := httptest.NewRequest(http.MethodGet, "/", http.NoBody), httptest.NewRecorder()
-		r.Host = host
-		if h.ServeHTTP(w, r); w.Code != want {
-			t.Errorf("%q: %d, want %d", host, w.Code, want)
-		}
-	}
-}
-
-func TestLogLevelCanChange(t *testing.T) {
-	level := new(slog.LevelVar)
-	h := logLevelHandler(level, slog.New(slog.DiscardHandler))
-	request := func(method, query string) *httptest.ResponseRecorder {
-		w := httptest.NewRecorder()
-		h.ServeHTTP(w, httptest.NewRequest(method, "/log_level"+query, http.NoBody))
-		return w
-	}
-	if w := request(http.MethodPost, "?log_level=debug"); w.Code != http.StatusOK || level.Level() != slog.LevelDebug {
-		t.Errorf("%d %s", w.Code, w.Body)
-	}
-	if w := request(http.MethodPost, "?log_level=all"); w.Code != http.StatusBadRequest || level.Level() != slog.LevelDebug {
-		t.Errorf("%d %s", w.Code, w.Body)
-	}
-	if w := request(http.MethodGet, "?log_level=error"); w.Body.String() != "log_level: debug\n" {
-		t.Errorf("%s", w.Body)
-	}
-	if w := request(http.MethodDelete, ""); w.Code != http.StatusMethodNotAllowed {
-		t.Errorf("%d", w.Code)
-	}
-}
-
 // TestRingSettings checks that the HTTP port shows what ringctl needs, and nothing else.
 func TestRingSettings(t *testing.T) {
 	c := config.Default(config.TargetAll, t.TempDir())
@@ -128,7 +94,7 @@ func TestRingSettings(t *testing.T) {
 		}
 		Storage any
 	}
-	if err := yaml.Unmarshal([]byte(ringSettings(&c)), &got); err != nil {
+	if err := yaml.Unmarshal([]byte(status.RingSettings(&c)), &got); err != nil {
 		t.Fatal(err)
 	}
 	ring := got.Ingester.Lifecycler.Ring

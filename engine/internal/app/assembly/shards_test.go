@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/app/limits"
 	"github.com/ringctl/ringctl/internal/spans/tenant"
 )
 
@@ -14,11 +15,11 @@ func TestOnlySizesOfShardsChangeTheirHash(t *testing.T) {
 		"a: {ingestion: {tenant_shard_size: 3}}":   true,
 		"'*': {ingestion: {tenant_shard_size: 3}}": true,
 	} {
-		limits, err := tenant.ParseOverrides([]byte("overrides: {"+entry+"}"), defaults)
+		parsed, err := tenant.ParseOverrides([]byte("overrides: {"+entry+"}"), defaults)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := shardsOf(limits) != shardsOf(tenant.NewOverrides(defaults)); got != want {
+		if got := limits.ShardsOf(parsed) != limits.ShardsOf(tenant.NewOverrides(defaults)); got != want {
 			t.Errorf("%s: got a change: %t, want %t", entry, got, want)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/app/kafka"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
@@ -36,15 +37,15 @@ func tasksAreTakenOver(t *testing.T, name string) {
 	}
 	share := map[string]int{}
 	for p := range int32(300) {
-		before, after := builderOf(builders(3), p, now), builderOf(builders(2), p, now)
+		before, after := kafka.BuilderOf(builders(3), p, now), kafka.BuilderOf(builders(2), p, now)
 		share[before]++
 		if after == "" || after == "builder-2" || before != "builder-2" && after != before {
 			t.Errorf("partition %d moves from %q to %q", p, before, after)
 		}
-		if last := builderOf(builders(1), p, now); last != "builder-0" {
+		if last := kafka.BuilderOf(builders(1), p, now); last != "builder-0" {
 			t.Errorf("partition %d: %q reads it; only builder-0 is healthy", p, last)
 		}
-		if none := builderOf(builders(0), p, now); none != "" {
+		if none := kafka.BuilderOf(builders(0), p, now); none != "" {
 			t.Errorf("partition %d: %q reads it; none is healthy", p, none)
 		}
 	}

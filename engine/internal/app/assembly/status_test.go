@@ -3,7 +3,6 @@ package assembly
 import (
 	"cmp"
 	"context"
-	"errors"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
@@ -12,6 +11,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/app/horizon"
 	"github.com/ringctl/ringctl/engine/internal/storage/catalog"
 )
 
@@ -43,10 +43,11 @@ func openedIn(t *testing.T, dir string) *Engine {
 	return e
 }
 
-func (m *router) read(t *testing.T, path string) string {
+// read returns a page of a process.
+func read(t *testing.T, e *Engine, path string) string {
 	t.Helper()
 	w := httptest.NewRecorder()
-	m.ServeHTTP(w, httptest.NewRequest(http.MethodGet, path, http.NoBody))
+	e.routes.ServeHTTP(w, httptest.NewRequest(http.MethodGet, path, http.NoBody))
 	if w.Code != http.StatusOK {
 		t.Errorf("%s: %d %s", path, w.Code, w.Body)
 	}
@@ -56,7 +57,7 @@ func (m *router) read(t *testing.T, path string) string {
 // TestStatusPages lists what runs and what is served, and whatever is listed is served.
 func TestStatusPages(t *testing.T) {
 	e := opened(t)
-	endpoints := e.mux.read(t, "/status/endpoints")
+	endpoints := read(t, e, "/status/endpoints")
 	for _, want := range []string{"     /", "     /api/search", "     /api/ring/v1/", "     /ingester/ring", "GET  /ready", "GET  /status", "GET  /status/services"} {
 		if !strings.Contains("\n"+endpoints, "\n"+want+"\n") {
 			t.Errorf("%q is not listed in\n%s", want, endpoints)
@@ -65,46 +66,39 @@ func TestStatusPages(t *testing.T) {
 	for line := range strings.Lines(endpoints) {
 		method, path, _ := strings.Cut(strings.TrimSuffix(line, "\n"), " ")
 		path = strings.TrimSpace(path)
-		if _, pattern := e.mux.Handler(httptest.NewRequest(cmp.Or(method, http.MethodGet), path, http.NoBody)); pattern == "" {
+		request := httptest.NewRequest(cmp.Or(method, http.MethodGet), path, http.NoBody)
+		if _, pattern := e.routes.Handler(request); pattern == "" {
 			t.Errorf("%s is listed and not served", path)
 		}
 	}
-	services := e.mux.read(t, "/status/services")
-	for _, p := range e.services {
-		if !strings.Contains("\n"+services, "\n"+p.name+"  ") {
-			t.Errorf("%s is not listed in\n%s", p.name, services)
+	services := read(t, e, "/status/services")
+	for _, name := range e.life.Services() {
+		if !strings.Contains("\n"+services, "\n"+name+"  ") {
+			t.Errorf("%s is not listed in\n%s", name, services)
 		}
 	}
 	if !strings.Contains(services, "Running\n") || !strings.Contains(services, "not ready:\n  ") {
 		t.Errorf("services:\n%s", services)
 	}
-	whole := e.mux.read(t, "/status")
+	whole := read(t, e, "/status")
 	for _, section := range []string{"version", "services", "endpoints", "config"} {
-		if !strings.Contains(whole, "--- "+section+"\n"+e.mux.read(t, "/status/"+section)) {
+		if !strings.Contains(whole, "--- "+section+"\n"+read(t, e, "/status/"+section)) {
 			t.Errorf("/status lacks %s", section)
 		}
 	}
 	for _, l := range e.home().Links {
-		if strings.HasPrefix(l.Path, "http://"+e.admin.Addr().String()) {
+		if strings.HasPrefix(l.Path, "http://"+e.ports.Admin.Addr().String()) {
 			continue
 		}
-		if _, pattern := e.mux.Handler(httptest.NewRequest(http.MethodGet, l.Path, http.NoBody)); pattern == "" {
+		if _, pattern := e.routes.Handler(httptest.NewRequest(http.MethodGet, l.Path, http.NoBody)); pattern == "" {
 			t.Errorf("the first page links %s, which is not served", l.Path)
 		}
 	}
-	e.ready.drain()
-	if services := e.mux.read(t, "/status/services"); !strings.Contains(services, "http server  ") || strings.Contains(services, "Running") || !strings.Contains(services, "Stopping\n") {
+	e.life.Ready.Drain()
+	services = read(t, e, "/status/services")
+	if !strings.Contains(services, "http server  ") || strings.Contains(services, "Running") ||
+		!strings.Contains(services, "Stopping\n") {
 		t.Errorf("services:\n%s", services)
-	}
-}
-
-func TestReadinessNamesEachCheck(t *testing.T) {
-	var r readiness
-	r.add("gossip", func() error { return nil })
-	r.add("ring a", func() error { return errors.New("JOINING") })
-	r.add("ring b", func() error { return errors.New("PENDING") })
-	if err := r.err(); err == nil || err.Error() != "ring a: JOINING\nring b: PENDING" {
-		t.Errorf("err = %v", err)
 	}
 }
 
@@ -113,8 +107,9 @@ func TestKeepPolledBlocks(t *testing.T) {
 	for _, poll := range []time.Duration{time.Second, 30 * time.Second, 5 * time.Minute} {
 		c := config.Default("all", t.TempDir())
 		c.Ingester.Recent.KeepBlocks, c.Storage.Trace.Poll = time.Second, poll
-		keepPolledBlocks(&c)
-		if poll = c.Storage.Trace.Poll; c.Ingester.Recent.KeepBlocks <= catalog.StaleAfter(poll)+poll || poll > longestPoll {
+		horizon.KeepPolledBlocks(&c)
+		poll = c.Storage.Trace.Poll
+		if c.Ingester.Recent.KeepBlocks <= catalog.StaleAfter(poll)+poll || poll > horizon.LongestPoll {
 			t.Errorf("polls every %s, keeps blocks for %s", poll, c.Ingester.Recent.KeepBlocks)
 		}
 	}
@@ -123,9 +118,9 @@ func TestKeepPolledBlocks(t *testing.T) {
 // TestRequestsAreMeasured reads the metrics that Tempo's recording rules and dashboards use.
 func TestRequestsAreMeasured(t *testing.T) {
 	e := opened(t)
-	e.mux.ServeHTTP(httptest.NewRecorder(), httptest.NewRequest("INVENTED", "/api/traces/1", http.NoBody))
-	e.mux.read(t, "/api/echo")
-	metrics := e.mux.read(t, "/metrics")
+	e.routes.ServeHTTP(httptest.NewRecorder(), httptest.NewRequest("INVENTED", "/api/traces/1", http.NoBody))
+	read(t, e, "/api/echo")
+	metrics := read(t, e, "/metrics")
 	for _, want := range []string{
 		`tempo_request_duration_seconds_count{method="GET",route="api_echo",status_code="200"} 1`,
 		`tempo_request_duration_seconds_count{method="other",route="api_traces_traceid",status_code="405"} 1`,

@@ -9,61 +9,36 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/admin/traceadmin"
 	"github.com/ringctl/ringctl/engine/internal/app/config"
-	"github.com/ringctl/ringctl/engine/internal/storage/tracemarks"
-	"github.com/ringctl/ringctl/internal/spans/trace"
+	"github.com/ringctl/ringctl/engine/internal/app/rings"
+	"github.com/ringctl/ringctl/engine/internal/node/peer"
+	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
 )
 
-// openMarks follows the deletions and pins. Without polls, a process reads them when a request names new ones.
-func (e *Engine) openMarks(poll bool) {
-	e.marks = tracemarks.NewStore(e.bucket, e.log)
-	if poll {
-		run := func(ctx context.Context) error { return e.marks.Run(ctx, e.cfg.Storage.Trace.Poll) }
-		e.services = append(e.services, service{"deletions and pins", run})
-	}
-}
-
-// Deleted implements executor.Blocks.
-func (b catalogBlocks) Deleted(ctx context.Context, tenantID, version string) (func(source string) []trace.ID, error) {
-	marks, err := b.marks.AtLeast(ctx, tenantID, version)
-	if err != nil {
-		return nil, err
-	}
-	return marks.DeletedIn, nil
-}
-
-// frontendMarks adapts the store to what a frontend needs.
-type frontendMarks struct{ *tracemarks.Store }
-
-// Deletions implements frontend.Marks.
-func (m frontendMarks) Deletions(ctx context.Context, tenantID string) (string, error) {
-	marks, err := m.Polled(ctx, tenantID)
-	if err != nil {
-		return "", err
-	}
-	return marks.Version(), nil
-}
-
-// serveTraceAdmin serves deletions and pins on query-frontends, and the redaction call also where tempo-cli may expect it.
+// serveTraceAdmin serves deletions and pins on query-frontends, and the redaction call also where tempo-cli may expect
+// it.
 func (e *Engine) serveTraceAdmin(guard traceadmin.Guard, nodes *grpc.Server) error {
 	api := &traceadmin.API{
-		Marks: e.marks, Guard: guard, MultiTenant: e.cfg.MultiTenant, OpenRedaction: e.cfg.RingAdmin.OpenRedaction,
-		Blocks: func(tenantID string) int { return len(e.catalog.Blocks(tenantID)) },
+		Marks: e.storage.Marks, Guard: guard, MultiTenant: e.cfg.MultiTenant,
+		OpenRedaction: e.cfg.RingAdmin.OpenRedaction,
+		Blocks:        func(tenantID string) int { return len(e.storage.Catalog.Blocks(tenantID)) },
 	}
 	if e.frontend != nil {
-		watched, err := e.rings.watchReplicas()
+		watched, err := e.rings.WatchReplicas()
 		if err != nil {
 			return err
 		}
-		e.takeRingServices()
-		api.Traces, api.Replicas, api.IsBehind = e.frontend, ringReplicas{watched, e.peers}, e.isBehind
-		api.BlockTimes, api.MaxSearch = e.blockTimes, func(tenantID string) time.Duration {
-			return cmp.Or(e.limits.limits(tenantID).Read.MaxSearchDuration.Std(), e.cfg.Frontend.MaxSearchTime)
+		e.rings.AddServices()
+		api.Traces, api.Replicas, api.IsBehind = e.frontend, ringReplicas{watched, e.peers}, e.storage.IsBehind
+		api.BlockTimes, api.MaxSearch = e.storage.BlockTimes, func(tenantID string) time.Duration {
+			return cmp.Or(e.limits.For(tenantID).Read.MaxSearchDuration.Std(), e.cfg.Frontend.MaxSearchTime)
 		}
-		api.Retention = e.retentionOf
+		api.Retention = func(ctx context.Context, tenantID string) (time.Duration, error) {
+			return e.limits.RetentionOf(ctx, e.storage.Bucket, tenantID)
+		}
 		if e.register != nil {
 			api.Disks = e.register
 		}
-		api.Routes(e.mux)
+		api.Routes(e.routes)
 	}
 	if e.frontend != nil || e.cfg.Has(config.TargetWorker) || e.cfg.Has(config.TargetScheduler) {
 		api.RegisterRedaction(nodes)
@@ -71,15 +46,14 @@ func (e *Engine) serveTraceAdmin(guard traceadmin.Guard, nodes *grpc.Server) err
 	return nil
 }
 
-// blockTimes returns pairs of a start and an end that cover the spans in the blocks of a tenant.
-func (e *Engine) blockTimes(tenantID string) (times []int64) {
-	for _, m := range e.catalog.Blocks(tenantID) {
-		if len(m.Ranges) == 0 {
-			times = append(times, m.Start.UnixNano(), m.End.UnixNano())
-		}
-		for _, r := range m.Ranges {
-			times = append(times, r.Start, r.End)
-		}
-	}
-	return times
+// ringReplicas finds the replicas of the cluster in its rings. It implements traceadmin.Replicas.
+type ringReplicas struct {
+	*rings.Replicas
+	peers *peer.Client
+}
+
+// Inspect implements traceadmin.Replicas.
+func (r ringReplicas) Inspect(ctx context.Context, to traceadmin.Replica, req *peerpb.InspectRequest) (
+	*peerpb.InspectResponse, error) {
+	return r.peers.Inspect(peer.To(ctx, to.ID), to.Addr, req)
 }

@@ -1,4 +1,4 @@
-package assembly
+package buckets
 
 import (
 	"context"
@@ -10,19 +10,19 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
 )
 
-// bucketCheck is the part of a query-frontend's check that reads from the bucket. Requests to a bucket cost money, so
-// it reads only while there is a reason for doubt: a query has failed, the block list cannot be read, or its own last
-// read has failed. Calls must not overlap.
-type bucketCheck struct {
-	e             *Engine
+// Check is the part of a query-frontend's check that reads from the bucket. Requests to a bucket cost money, so it
+// reads only while there is a reason for doubt: a query has failed, the block list cannot be read, or its own last read
+// has failed. Calls must not overlap.
+type Check struct {
+	Storage *Storage
+
 	failedQueries uint64 // at the last call
 	hasFailed     bool
 }
 
-func (c *bucketCheck) run(ctx context.Context) witness.Result {
-	e := c.e
-	failedQueries := e.frontend.FailedQueries()
-	if e.catalog == nil || (failedQueries == c.failedQueries && !c.hasFailed && !e.catalog.PollFails()) {
+// Run makes the check. failedQueries counts all queries that have failed in this process.
+func (c *Check) Run(ctx context.Context, failedQueries uint64) witness.Result {
+	if failedQueries == c.failedQueries && !c.hasFailed && !c.Storage.Catalog.PollFails() {
 		return witness.Result{}
 	}
 	err := c.readAnyBlock(ctx)
@@ -32,14 +32,15 @@ func (c *bucketCheck) run(ctx context.Context) witness.Result {
 }
 
 // readAnyBlock reads one byte. Without any block, no query needs the bucket.
-func (c *bucketCheck) readAnyBlock(ctx context.Context) error {
-	for _, tenantID := range c.e.catalog.Tenants() {
-		blocks := c.e.catalog.Blocks(tenantID)
+func (c *Check) readAnyBlock(ctx context.Context) error {
+	for _, tenantID := range c.Storage.Catalog.Tenants() {
+		blocks := c.Storage.Catalog.Blocks(tenantID)
 		if len(blocks) == 0 {
 			continue
 		}
 		name := block.Path(tenantID, blocks[0].ID) + block.MetaName
-		if _, err := c.e.bucket.ReadAt(ctx, name, make([]byte, 1), 0); err != nil && !errors.Is(err, bucket.ErrNotFound) {
+		_, err := c.Storage.Bucket.ReadAt(ctx, name, make([]byte, 1), 0)
+		if err != nil && !errors.Is(err, bucket.ErrNotFound) {
 			return fmt.Errorf("read from the bucket: %w", err)
 		}
 		break

@@ -1,4 +1,4 @@
-package assembly
+package buckets
 
 import (
 	"cmp"
@@ -12,34 +12,38 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/storage/catalog"
 )
 
-// openBucketReads opens the caches, puts the scheduler in front of object storage, and tells the catalog to read through them.
-func (e *Engine) openBucketReads(c *catalog.Config) (err error) {
-	if e.caches, err = remotecache.Open(e.cfg.Cache, e.log, e.reg); err != nil {
+// openBucketReads opens the caches, puts the scheduler in front of object storage, and tells the catalog to read
+// through them.
+func (s *Storage) openBucketReads(c *catalog.Config, m Memory) (err error) {
+	s.Caches, err = remotecache.Open(s.cfg.Cache, s.log, s.process.Metrics)
+	if err != nil {
 		return err
 	}
-	e.closers = append(e.closers, e.caches.Close)
-	if len(e.cfg.Cache.Caches) > 0 {
-		e.services = append(e.services, service{"remote caches", e.caches.Run})
+	s.process.OnClose(s.Caches.Close)
+	if len(s.cfg.Cache.Caches) > 0 {
+		s.process.Add("remote caches", s.Caches.Run)
 	}
-	storage := &e.cfg.Storage.Trace
+	storage := &s.cfg.Storage.Trace
 	ranges := rangecache.Config{
-		Pool:       e.blockCaches,
-		AheadBytes: cmp.Or(storage.ReadAheadBytes, e.shares.ReadAhead),
-		Remote:     remoteRanges(e.caches),
+		Pool:       m.Data,
+		AheadBytes: cmp.Or(storage.ReadAheadBytes, m.Shares.ReadAhead),
+		Remote:     remoteRanges(s.Caches),
 	}
 	if storage.Backend == "local" {
 		if len(ranges.Remote) > 0 {
-			e.log.Warn("blocks of the local backend are read directly; only the cache with the role frontend-search is used")
+			s.log.Warn("blocks of the local backend are read directly; only the cache with the role frontend-search is used")
 		}
 		return nil
 	}
-	if ranges.Disk, err = e.openDiskCache(); err != nil {
+	ranges.Disk, err = s.openDiskCache()
+	if err != nil {
 		return err
 	}
-	scheduler := bucketio.New(e.bucket, schedulerConfig(&storage.BucketConfig, storage.MaxConcurrentReads), e.log, e.reg)
-	e.closers = append(e.closers, scheduler.Close)
-	e.bucket, e.blockReads = catalog.Announcing(scheduler), rangecache.New(scheduler, ranges)
-	c.Reads, c.FewReads, c.Announced = e.blockReads, true, true
+	scheduler := bucketio.New(s.Bucket, schedulerConfig(&storage.BucketConfig, storage.MaxConcurrentReads),
+		s.log, s.process.Metrics)
+	s.process.OnClose(scheduler.Close)
+	s.Bucket, s.Reads = catalog.Announcing(scheduler), rangecache.New(scheduler, ranges)
+	c.Reads, c.FewReads, c.Announced = s.Reads, true, true
 	return nil
 }
 
@@ -76,15 +80,15 @@ func remoteRanges(caches *remotecache.Caches) map[rangecache.Role]rangecache.Rem
 }
 
 // openDiskCache returns nil unless this process is a querier with a disk cache.
-func (e *Engine) openDiskCache() (*rangecache.Disk, error) {
-	c := e.cfg.Storage.Trace.DiskCache
-	if c.MaxBytes == 0 || !e.cfg.Has(config.TargetQuerier) {
+func (s *Storage) openDiskCache() (*rangecache.Disk, error) {
+	c := s.cfg.Storage.Trace.DiskCache
+	if c.MaxBytes == 0 || !s.cfg.Has(config.TargetQuerier) {
 		return nil, nil
 	}
-	dir := cmp.Or(c.Path, filepath.Join(e.cfg.Storage.Trace.WAL.Path, "block-cache"))
-	disk, err := rangecache.OpenDisk(dir, c.MaxBytes, e.log, e.reg)
+	dir := cmp.Or(c.Path, filepath.Join(s.cfg.Storage.Trace.WAL.Path, "block-cache"))
+	disk, err := rangecache.OpenDisk(dir, c.MaxBytes, s.log, s.process.Metrics)
 	if diskspace.IsFull(err) {
-		e.log.Warn("no space for the disk cache directory; running without it until the next start", "err", err)
+		s.log.Warn("no space for the disk cache directory; running without it until the next start", "err", err)
 		return nil, nil
 	}
 	if err != nil {
@@ -92,6 +96,7 @@ func (e *Engine) openDiskCache() (*rangecache.Disk, error) {
 	}
 	space := diskspace.New(diskspace.Config{Dir: dir})
 	disk.KeepWithin(func() int64 { return space.Recent().Spare() })
-	e.services, e.closers = append(e.services, service{"disk cache", disk.Run}), append(e.closers, disk.Close)
+	s.process.Add("disk cache", disk.Run)
+	s.process.OnClose(disk.Close)
 	return disk, nil
 }

@@ -1,4 +1,4 @@
-package assembly
+package buckets
 
 import (
 	"github.com/ringctl/ringctl/engine/internal/app/config"

@@ -18,9 +18,11 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"github.com/ringctl/ringctl/engine/internal/app/assembly"
+	"github.com/ringctl/ringctl/engine/internal/app/buckets"
 	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/app/limits"
 	"github.com/ringctl/ringctl/engine/internal/app/machine"
+	"github.com/ringctl/ringctl/engine/internal/app/ports"
 	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
 	"github.com/ringctl/ringctl/engine/internal/upkeep/backup"
@@ -195,7 +197,7 @@ func (b *backupCommand) dispatch(ctx context.Context, cfg *config.Config, place 
 		return b.backUp(ctx, cfg, place)
 	}
 	var c *backup.Copy
-	stored, err := assembly.OpenExisting(ctx, place)
+	stored, err := buckets.OpenExisting(ctx, place)
 	if err == nil {
 		c, err = backup.Open(ctx, stored)
 	}
@@ -222,14 +224,14 @@ func (b *backupCommand) dispatch(ctx context.Context, cfg *config.Config, place 
 // describeInstallation sets the options that follow from the configuration.
 func (b *backupCommand) describeInstallation(ctx context.Context, cfg *config.Config) (err error) {
 	b.Began, b.Progress, b.Evicts = time.Now(), printProgress(b.stderr), cfg.Worker.Compaction.MinFreePercent > 0
-	b.Location, b.Disk, b.Warn = assembly.Location(cfg), assembly.RestoreDisk(cfg), b.warn
+	b.Location, b.Disk, b.Warn = buckets.Location(cfg), buckets.RestoreDisk(cfg), b.warn
 	if machine.CannotCreate(filepath.Join(os.TempDir(), "tempod-backup")) { // as in a container with a read-only root
 		b.Scratch = cfg.Storage.Trace.WAL.Path
 	}
 	log, _ := newLogger(&cfg.Server, b.stderr)
-	b.Rules = assembly.NotedRules(cfg, log)
+	b.Rules = limits.NotedRules(cfg, log)
 	if user := &cfg.Overrides.User; user.Enabled && user.Client.Backend != "" {
-		b.Limits, err = assembly.OpenBucket(ctx, &user.Client)
+		b.Limits, err = buckets.OpenBucket(ctx, &user.Client)
 		if err != nil {
 			return fmt.Errorf("overrides.user_configurable_overrides.client: %w", err)
 		}
@@ -238,7 +240,7 @@ func (b *backupCommand) describeInstallation(ctx context.Context, cfg *config.Co
 }
 
 func (b *backupCommand) backUp(ctx context.Context, cfg *config.Config, to *config.BucketConfig) (int, error) {
-	src, err := assembly.ExistingBucket(ctx, cfg)
+	src, err := buckets.ExistingBucket(ctx, cfg)
 	if err != nil {
 		return 0, err
 	}
@@ -290,7 +292,7 @@ func (b *backupCommand) addBackup(
 				"to restore a backup, use tempod restore", err)
 		}
 	}
-	dst, err = assembly.OpenBucket(ctx, to)
+	dst, err = buckets.OpenBucket(ctx, to)
 	if err == nil && !b.bucketOnly {
 		b.Missing, err = b.flush(ctx, cfg, src)
 	}
@@ -303,7 +305,7 @@ func (b *backupCommand) addBackup(
 // flush makes the running processes upload their recent spans, and returns what they have not. The older spans are
 // worth a backup also then, so only a mistake in the flags is an error.
 func (b *backupCommand) flush(ctx context.Context, cfg *config.Config, src bucket.Bucket) ([]string, error) {
-	nodes, err := assembly.DialNodes(ctx, cfg, slog.New(slog.DiscardHandler))
+	nodes, err := ports.DialNodes(ctx, cfg, slog.New(slog.DiscardHandler))
 	if err != nil {
 		return nil, err
 	}

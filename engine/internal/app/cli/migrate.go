@@ -6,8 +6,9 @@ import (
 	"io"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/internal/app/assembly"
+	"github.com/ringctl/ringctl/engine/internal/app/buckets"
 	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/app/limits"
 	"github.com/ringctl/ringctl/engine/internal/app/tempoconfig"
 	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/engine/internal/storage/sharedbucket"
@@ -24,7 +25,7 @@ var migrateSteps = map[string]bucketCommand{
 }
 
 func (step bucketCommand) run(ctx context.Context, cfg *config.Config, stdout, stderr io.Writer) (code int) {
-	b, err := assembly.ExistingBucket(ctx, cfg)
+	b, err := buckets.ExistingBucket(ctx, cfg)
 	if err == nil {
 		code, err = step(ctx, cfg, b, stdout, stderr)
 	}
@@ -56,7 +57,7 @@ func renameBlocks(rename func(context.Context, bucket.Bucket) (int, error)) buck
 
 func checkMigration(ctx context.Context, cfg *config.Config, b bucket.Bucket, stdout, stderr io.Writer) (int, error) {
 	log, _ := newLogger(&cfg.Server, stderr)
-	rules, err := assembly.TenantRules(cfg, log)
+	rules, err := limits.TenantRules(cfg, log)
 	if err != nil {
 		return 0, err
 	}

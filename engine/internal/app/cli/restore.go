@@ -6,7 +6,7 @@ import (
 	"io"
 	"os"
 
-	"github.com/ringctl/ringctl/engine/internal/app/assembly"
+	"github.com/ringctl/ringctl/engine/internal/app/buckets"
 	"github.com/ringctl/ringctl/engine/internal/app/config"
 	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/engine/internal/storage/catalog"
@@ -77,9 +77,9 @@ func (b *backupCommand) openTarget(ctx context.Context, cfg *config.Config) (to 
 	case isLocal && absent != nil && !b.Merge && b.DryRun:
 		return emptyBucket{}, nil
 	case b.Merge || b.DryRun:
-		to, err = assembly.OpenExisting(ctx, &storage.BucketConfig)
+		to, err = buckets.OpenExisting(ctx, &storage.BucketConfig)
 	default:
-		to, err = assembly.OpenBucket(ctx, &storage.BucketConfig)
+		to, err = buckets.OpenBucket(ctx, &storage.BucketConfig)
 	}
 	to = sharedbucket.Wrap(to, storage.SharedWithTempo)
 	if b.Merge && !isLocal {

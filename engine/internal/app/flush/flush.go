@@ -1,4 +1,5 @@
-package assembly
+// Package flush gets the recent spans of a process, or of the whole cluster, into the bucket for a backup.
+package flush
 
 import (
 	"context"
@@ -9,65 +10,66 @@ import (
 	"sync"
 	"time"
 
-	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
 	"github.com/ringctl/ringctl/engine/internal/admin/traceadmin"
-	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/app/rings"
 	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
+	"github.com/ringctl/ringctl/internal/cluster/spanlog"
 	"github.com/ringctl/ringctl/internal/spans/tenant"
 	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
-// flusher gets recent spans into the bucket for a backup. Its callers are nodes, which may read all spans anyway.
-type flusher struct {
+// Server implements [peerpb.FlusherServer]. Its callers are nodes, which may read all spans anyway.
+type Server struct {
 	peerpb.UnimplementedFlusherServer
-	e     *Engine
-	rings *replicaRings // nil if this process does not follow them
+	Instance, Target string
+	Local            interface{ Flush(context.Context) error } // the replicas of this process
+	Cluster          *Cluster                                  // nil if this process does not know the replicas
 }
 
-// serveFlush serves the flush of this process, and that of the cluster if it knows the replicas.
-func (e *Engine) serveFlush(nodes grpc.ServiceRegistrar) (err error) {
-	f := &flusher{e: e}
-	if slices.ContainsFunc([]string{config.TargetFrontend, config.TargetQuerier, config.TargetDistributor}, e.cfg.Has) {
-		f.rings, err = e.rings.watchReplicas()
-		e.takeRingServices()
-	}
-	peerpb.RegisterFlusherServer(nodes, f)
-	return err
+// Cluster describes the places that may have spans outside the bucket.
+type Cluster struct {
+	// Ready returns an error while the process may not know all replicas.
+	Ready    func() error
+	Replicas *rings.Replicas
+	// Absent returns the disks whose spans queries cannot read.
+	Absent func() []ringapi.Absence
+	Kafka  *spanlog.Client // nil without the Kafka write path
+	Peers  Peers
+	Bucket bucket.Bucket
+}
+
+// Peers calls other nodes.
+type Peers interface {
+	Flush(ctx context.Context, addr string, r *peerpb.FlushRequest) (*peerpb.FlushResponse, error)
 }
 
 // Flush implements peerpb.FlusherServer.
-func (f *flusher) Flush(ctx context.Context, req *peerpb.FlushRequest) (*peerpb.FlushResponse, error) {
-	response := &peerpb.FlushResponse{Instance: f.e.cfg.Instance.ID}
+func (f *Server) Flush(ctx context.Context, req *peerpb.FlushRequest) (*peerpb.FlushResponse, error) {
+	response := &peerpb.FlushResponse{Instance: f.Instance}
 	if !req.GetCluster() {
-		return response, f.flushStores(ctx)
+		return response, f.Local.Flush(ctx)
 	}
-	if f.rings == nil {
+	if f.Cluster == nil {
 		return nil, status.Errorf(codes.FailedPrecondition,
-			"target %s does not know the replicas; name a query-frontend, querier or distributor", f.e.cfg.Target)
+			"target %s does not know the replicas; name a query-frontend, querier or distributor", f.Target)
 	}
-	response.ClusterIds, _ = bucket.EnsureClusterID(ctx, f.e.bucket, time.Now()) // a full disk must not prevent a backup
+	// A full disk must not prevent a backup, so the error is ignored.
+	response.ClusterIds, _ = bucket.EnsureClusterID(ctx, f.Cluster.Bucket, time.Now())
 	ctx, cancel := context.WithTimeout(ctx, time.Duration(req.GetWaitMillis())*time.Millisecond)
 	defer cancel()
 	response.Missing = f.flushCluster(ctx)
 	return response, nil
 }
 
-func (f *flusher) flushStores(ctx context.Context) (err error) {
-	for _, r := range f.e.replicas {
-		err = errors.Join(err, r.Store().Flush(ctx))
-	}
-	return err
-}
-
 // flushCluster returns what may not be in the bucket. An acknowledged span is in the span log, on a replica that was
 // in a ring before this call, or on an absent disk. So nothing is missing if all of them have uploaded all they had.
-func (f *flusher) flushCluster(ctx context.Context) (missing []string) {
+func (f *Server) flushCluster(ctx context.Context) (missing []string) {
 	var mu sync.Mutex
 	var wg sync.WaitGroup
 	run := func(what string, flush func() error) {
@@ -79,9 +81,9 @@ func (f *flusher) flushCluster(ctx context.Context) (missing []string) {
 			}
 		})
 	}
-	run("recent spans, because "+f.e.cfg.Instance.ID+" may not know all replicas", f.e.ready.err)
+	run("recent spans, because "+f.Instance+" may not know all replicas", f.Cluster.Ready)
 	processes := map[[2]string]traceadmin.Replica{}
-	for _, r := range (ringReplicas{rings: f.rings}).All() {
+	for _, r := range f.Cluster.Replicas.All() {
 		processes[[2]string{r.ID, r.Addr}] = r
 	}
 	if len(processes) == 0 {
@@ -90,33 +92,30 @@ func (f *flusher) flushCluster(ctx context.Context) (missing []string) {
 	for _, r := range processes {
 		run("recent spans that only "+r.ID+" has", func() error { return f.flushProcess(ctx, r) })
 	}
-	for _, a := range f.e.absentReplicas() {
+	for _, a := range f.Cluster.Absent() {
 		if a.Needed && !a.InRing && !a.InKafka && a.State != ringapi.HolderUploaded {
 			run("recent spans that only "+a.Name+" has", func() error {
 				return errors.New("it is absent, with spans " + ringapi.HolderExtent(a.Holder))
 			})
 		}
 	}
-	if f.e.spans != nil {
-		run("recent spans in Kafka", func() error { return f.awaitBuilders(ctx, f.rings.partitions.Ring()) })
+	if f.Cluster.Kafka != nil {
+		run("recent spans in Kafka", func() error { return f.awaitBuilders(ctx, f.Cluster.Replicas.Partitions.Ring()) })
 	}
 	wg.Wait()
 	slices.Sort(missing)
 	return missing
 }
 
-func (f *flusher) flushProcess(ctx context.Context, r traceadmin.Replica) error {
+func (f *Server) flushProcess(ctx context.Context, r traceadmin.Replica) error {
 	switch {
 	case r.Addr == "":
 		return errors.New("it owns a partition, but has left its ring")
-	case r.ID == f.e.cfg.Instance.ID:
-		return f.flushStores(ctx)
+	case r.ID == f.Instance:
+		return f.Local.Flush(ctx)
 	}
-	response, err := f.e.peers.Flush(ctx, r.Addr, &peerpb.FlushRequest{})
-	switch {
-	case status.Code(err) == codes.Unimplemented:
-		return errors.New("it runs an earlier release, which cannot upload them on request")
-	case err == nil && response.GetInstance() != r.ID:
+	response, err := f.Cluster.Peers.Flush(ctx, r.Addr, &peerpb.FlushRequest{})
+	if err == nil && response.GetInstance() != r.ID {
 		return fmt.Errorf("its address leads to %s", response.GetInstance())
 	}
 	return err
@@ -126,8 +125,8 @@ func (f *flusher) flushProcess(ctx context.Context, r traceadmin.Replica) error 
 const builderPoll = 250 * time.Millisecond
 
 // awaitBuilders ends the open section of each partition, and waits until the block-builders have passed it.
-func (f *flusher) awaitBuilders(ctx context.Context, known *partition.Ring) error {
-	spans := f.e.spans
+func (f *Server) awaitBuilders(ctx context.Context, known *partition.Ring) error {
+	spans := f.Cluster.Kafka
 	first, err := spans.Status(ctx)
 	if err != nil {
 		return err

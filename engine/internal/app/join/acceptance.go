@@ -1,4 +1,5 @@
-package assembly
+// Package join keeps a new node from serving before it knows that it has joined the right cluster.
+package join
 
 import (
 	"cmp"
@@ -7,43 +8,66 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/ringctl/ringctl/engine/internal/app/lifecycle"
+	"github.com/ringctl/ringctl/engine/internal/app/rings"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
-// awaitAcceptance keeps a node from becoming ready while its join_members refuse it, or while it cannot reach the
-// cluster that uses its bucket. Such a node would be a cluster of its own: it would store single copies that no other
-// node finds, and a rolling update would go on to the next node.
+// Acceptance keeps a node from becoming ready while its join_members refuse it, or while it cannot reach the cluster
+// that uses its bucket. Such a node would be a cluster of its own: it would store single copies that no other node
+// finds, and a rolling update would go on to the next node.
 //
 // The check ends for good once it has passed, so that a stranger at a reused address cannot take a running node out.
-func (e *Engine) awaitAcceptance() error {
-	if e.rings.cluster == nil || !e.joinsOthers() {
-		return nil
-	}
+// The zero value accepts the node.
+type Acceptance struct {
+	stray atomic.Pointer[error] // the last result of checkLivingCluster
+}
+
+// Node is the process that joins.
+type Node struct {
+	Instance string
+	Rings    *rings.Rings
+	Bucket   bucket.Bucket // nil if it was down at the start
+	Replicas Replicas
+}
+
+// Replicas are the replicas of the process.
+type Replicas interface {
+	// AreNew reports whether there are replicas, and all of them have started on an empty disk at about this time.
+	AreNew(started time.Time) bool
+}
+
+// Stray returns an error while the node has not found the running cluster that uses its bucket. It must store no spans
+// meanwhile.
+func (a *Acceptance) Stray() error { return *cmp.Or(a.stray.Load(), new(error)) }
+
+// Await adds the service that makes the check, for a node that gossips and has join_members.
+func (a *Acceptance) Await(n Node, p *lifecycle.Process) {
 	started := time.Now()
 	var refusal atomic.Pointer[error]
 	refusal.Store(new(errors.New("contacting memberlist.join_members")))
-	e.ready.add("gossip", func() error { return *refusal.Load() })
-	e.services = append(e.services, service{"join check", e.rings.afterJoin(func(ctx context.Context) error {
+	p.Ready.Add("gossip", func() error { return *refusal.Load() })
+	p.Add("join check", n.Rings.AfterJoin(func(ctx context.Context) error {
 		for attempt := 0; ctx.Err() == nil; attempt++ {
-			err := e.rings.cluster.JoinRefusal(ctx)
-			stray := e.checkLivingCluster(ctx, started)
-			e.stray.Store(&stray)
+			err := n.Rings.Cluster.JoinRefusal(ctx)
+			stray := n.checkLivingCluster(ctx, started)
+			a.stray.Store(&stray)
 			err = cmp.Or(err, stray)
 			refusal.Store(&err)
 			if err == nil {
 				break
 			}
 			if attempt == 0 {
-				e.log.Error("this node is not ready until it has joined its cluster", "err", err)
+				p.Log.Error("this node is not ready until it has joined its cluster", "err", err)
 			}
 			for range 20 { // a stray node is ready as soon as it has joined
-				if stray == nil || len(e.rings.cluster.Members()) < 2 {
+				if stray == nil || len(n.Rings.Cluster.Members()) < 2 {
 					_ = clock.Sleep(ctx, 250*time.Millisecond) // the outer loop checks ctx
 				}
 			}
 		}
 		<-ctx.Done()
 		return nil
-	})})
-	return nil
+	}))
 }

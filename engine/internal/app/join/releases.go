@@ -1,4 +1,4 @@
-package assembly
+package join
 
 import (
 	"context"
@@ -9,55 +9,57 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/ringctl/ringctl/engine/internal/app/config"
-	"github.com/ringctl/ringctl/engine/internal/node/membership"
+	"github.com/ringctl/ringctl/engine/internal/app/lifecycle"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
+
+// Peers calls other nodes.
+type Peers interface {
+	// CheckRelease returns an error if the node at an address runs a release before the previous one.
+	CheckRelease(ctx context.Context, addr string) error
+}
 
 // releaseCheckTimeout bounds how long nodes that do not respond delay the readiness of this process.
 const releaseCheckTimeout = time.Second
 
-// checkReleases adds the service that ends this process at its start if a node that it would call runs a release before
+// CheckReleases adds the service that ends this process at its start if a node that it would call runs a release before
 // the previous one. The process never becomes ready then, so a rolling upgrade that skips a release stops at its first
 // node. An old node that joins later stops nothing; each call to it fails.
-func (e *Engine) checkReleases() error {
-	if !e.cfg.Clustered() {
-		return nil
-	}
+func CheckReleases(n Node, peers Peers, p *lifecycle.Process) {
 	var passed atomic.Bool
-	e.ready.add("releases of other nodes", func() error {
+	p.Ready.Add("releases of other nodes", func() error {
 		if !passed.Load() {
 			return errors.New("they are being checked")
 		}
 		return nil
 	})
-	e.services = append(e.services, service{"check of other nodes", e.rings.afterJoin(func(ctx context.Context) error {
-		if err := e.refuseOlderNodes(ctx); err != nil {
+	p.Add("check of other nodes", n.Rings.AfterJoin(func(ctx context.Context) error {
+		if err := n.refuseOlderNodes(ctx, peers); err != nil {
 			return err
 		}
 		passed.Store(true)
 		<-ctx.Done()
 		return nil
-	})})
-	return nil
+	}))
 }
 
 // refuseOlderNodes reads the rings from their stores, because the watchers may not have them yet.
-func (e *Engine) refuseOlderNodes(ctx context.Context) error {
+func (n Node) refuseOlderNodes(ctx context.Context, peers Peers) error {
 	ctx, cancel := context.WithTimeout(ctx, releaseCheckTimeout)
 	defer cancel()
 	var checks errgroup.Group
 	for _, name := range []string{config.RingIngester, config.RingLiveStore, config.RingQuerier} {
-		watcher := e.rings.instances[name]
+		watcher := n.Rings.Watched(name)
 		if watcher == nil {
 			continue
 		}
-		desc, err := membership.Rings(e.rings.stores[name]).Get(ctx, watcher.Key())
+		desc, err := n.Rings.Stored(ctx, name)
 		if err != nil || desc == nil {
 			continue // the watcher reports a store that fails
 		}
 		for id, i := range desc.Instances {
-			if id != e.cfg.Instance.ID && i.IsHealthy(ring.Reporting, watcher.Ring().Config().HeartbeatTimeout, time.Now()) {
-				checks.Go(func() error { return e.peers.CheckRelease(ctx, i.Addr) })
+			if id != n.Instance && i.IsHealthy(ring.Reporting, watcher.Ring().Config().HeartbeatTimeout, time.Now()) {
+				checks.Go(func() error { return peers.CheckRelease(ctx, i.Addr) })
 			}
 		}
 	}

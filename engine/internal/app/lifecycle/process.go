@@ -1,16 +1,70 @@
-package assembly
+// Package lifecycle starts the services of a process in order, stops them in reverse order, and knows whether the
+// process is ready. Start with [Process].
+package lifecycle
 
 import (
 	"context"
 	"errors"
 	"fmt"
 	"log/slog"
+	"net"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/ringctl/ringctl/internal/support/clock"
 )
+
+// Process collects what the parts of a tempod add while they are opened: services, readiness checks and metrics. Add
+// all of them before [Process.Run].
+type Process struct {
+	Log     *slog.Logger
+	Metrics *prometheus.Registry
+	Ready   Readiness
+
+	services []service      // in start order
+	closers  []func() error // called in reverse order
+}
 
 // service runs for the life of the process.
 type service struct {
 	name string
 	run  func(ctx context.Context) error
+}
+
+// Add adds a service. It starts after the services that were added earlier, and stops before them. It must run until
+// its context ends, because the end of one service ends the process.
+func (p *Process) Add(name string, run func(ctx context.Context) error) {
+	p.services = append(p.services, service{name, run})
+}
+
+// OnClose adds a function that releases what no service releases.
+func (p *Process) OnClose(release func() error) { p.closers = append(p.closers, release) }
+
+// Services returns the names of the services in the order of their start.
+func (p *Process) Services() (names []string) {
+	for _, s := range p.services {
+		names = append(names, s.name)
+	}
+	return names
+}
+
+// Run runs the services until ctx ends or one of them returns, and then closes the process. It returns all errors.
+func (p *Process) Run(ctx context.Context) error {
+	err := runServices(ctx, p.services, p.Log)
+	return errors.Join(err, p.Close())
+}
+
+// Close releases everything in reverse order. Call it only for a process that never runs.
+func (p *Process) Close() (all error) {
+	for _, release := range slices.Backward(p.closers) {
+		if err := release(); !errors.Is(err, net.ErrClosed) { // a server closes its listener itself
+			all = errors.Join(all, err)
+		}
+	}
+	return all
 }
 
 // runServices starts the services in order, waits until ctx ends or one of them returns, and stops them in reverse
@@ -56,4 +110,21 @@ func runServices(ctx context.Context, services []service, log *slog.Logger) erro
 		return early
 	}
 	return errors.Join(errs...)
+}
+
+// Alongside runs work, and calls update before it and at an interval until it returns.
+func Alongside(
+	ctx context.Context, every time.Duration, update func(context.Context), work func(context.Context) error,
+) error {
+	update(ctx)
+	var updating sync.WaitGroup
+	defer updating.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	updating.Go(func() {
+		for clock.Sleep(ctx, every) == nil {
+			update(ctx)
+		}
+	})
+	return work(ctx)
 }

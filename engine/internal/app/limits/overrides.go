@@ -1,4 +1,6 @@
-package assembly
+// Package limits knows the limits of each tenant, and derives from them where the tenant's spans go and how long they
+// are kept. The limits come from the configuration, the overrides file, and the tenant itself. Start with [Open].
+package limits
 
 import (
 	"bytes"
@@ -15,17 +17,16 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/ringctl/ringctl/engine/internal/admin/overridesapi"
 	"github.com/ringctl/ringctl/engine/internal/app/config"
-	"github.com/ringctl/ringctl/engine/internal/bucket/bucketio"
 	"github.com/ringctl/ringctl/engine/internal/write/forwarders"
 	"github.com/ringctl/ringctl/internal/spans/tenant"
 	"github.com/ringctl/ringctl/internal/support/textfile"
 )
 
-// overrides returns the limits of each tenant and follows the file with them. While
-// the file is invalid, the last valid version stays in force.
-type overrides struct {
+// Overrides returns the limits of each tenant, and follows the file with them. While the file is invalid, the last
+// valid version stays in force.
+type Overrides struct {
+	process *config.Config
 	cfg     config.OverridesConfig
 	log     *slog.Logger
 	text    []byte
@@ -33,16 +34,19 @@ type overrides struct {
 	current atomic.Pointer[tenant.Overrides] // with the settings of tenants
 	placing atomic.Pointer[placing]
 
-	distributor *config.DistributorConfig // nil if this process has none; set before run
+	distributor *config.DistributorConfig // nil if this process has none; set before Run
 
 	mu       sync.Mutex // guards what current is made of
 	operator *tenant.Overrides
 	settings map[string]tenant.Settings
 }
 
-func openOverrides(cfg config.OverridesConfig, log *slog.Logger, reg prometheus.Registerer) (*overrides, error) {
-	o := &overrides{cfg: cfg, log: log, good: prometheus.NewGauge(prometheus.GaugeOpts{
-		Name: "tempo_runtime_config_last_reload_successful", Help: "1 when the last reading of the overrides file had no mistakes."})}
+// Open reads the overrides file, if the configuration names one.
+func Open(process *config.Config, log *slog.Logger, reg prometheus.Registerer) (*Overrides, error) {
+	cfg := process.Overrides
+	o := &Overrides{process: process, cfg: cfg, log: log, good: prometheus.NewGauge(prometheus.GaugeOpts{
+		Name: "tempo_runtime_config_last_reload_successful",
+		Help: "1 when the last reading of the overrides file had no mistakes."})}
 	reg.MustRegister(o.good)
 	o.setOperator(tenant.NewOverrides(cfg.Defaults))
 	o.good.Set(1)
@@ -56,10 +60,10 @@ func openOverrides(cfg config.OverridesConfig, log *slog.Logger, reg prometheus.
 	return o, nil
 }
 
-// limits returns the limits of a tenant.
-func (o *overrides) limits(tenantID string) tenant.Limits { return o.current.Load().For(tenantID) }
+// For returns the limits of a tenant.
+func (o *Overrides) For(tenantID string) tenant.Limits { return o.current.Load().For(tenantID) }
 
-func (o *overrides) load() error {
+func (o *Overrides) load() error {
 	f, err := os.Open(o.cfg.File)
 	if err != nil {
 		return err
@@ -89,7 +93,7 @@ func (o *overrides) load() error {
 }
 
 // setOperator replaces the limits that the operator has configured.
-func (o *overrides) setOperator(limits *tenant.Overrides) {
+func (o *Overrides) setOperator(limits *tenant.Overrides) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.operator = limits
@@ -97,8 +101,8 @@ func (o *overrides) setOperator(limits *tenant.Overrides) {
 	o.placing.Store(newPlacing(limits).after(o.placing.Load(), time.Now()))
 }
 
-// setSettings replaces the limits that tenants have set themselves.
-func (o *overrides) setSettings(settings map[string]tenant.Settings) {
+// SetSettings replaces the limits that tenants have set themselves.
+func (o *Overrides) SetSettings(settings map[string]tenant.Settings) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.settings = settings
@@ -106,7 +110,7 @@ func (o *overrides) setSettings(settings map[string]tenant.Settings) {
 }
 
 // combine merges the settings of tenants over the limits of the operator. The caller holds mu.
-func (o *overrides) combine() {
+func (o *Overrides) combine() {
 	all, err := o.operator.WithSettings(o.settings)
 	if err != nil {
 		o.log.Warn("user-configurable overrides are ignored where they are invalid in combination with the "+
@@ -115,15 +119,15 @@ func (o *overrides) combine() {
 	o.current.Store(all)
 }
 
-// ofOperator returns the limits without the settings of tenants.
-func (o *overrides) ofOperator() *tenant.Overrides {
+// OfOperator returns the limits without the settings of tenants.
+func (o *Overrides) OfOperator() *tenant.Overrides {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	return o.operator
 }
 
 // writtenRetentions returns the retentions and size limits that are written in the file.
-func (o *overrides) writtenRetentions() tenant.Written {
+func (o *Overrides) writtenRetentions() tenant.Written {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	return o.operator.Written()
@@ -131,32 +135,34 @@ func (o *overrides) writtenRetentions() tenant.Written {
 
 // warn logs the limits that are set and have no effect. They are accepted so that
 // Tempo's files can be used.
-func (o *overrides) warn(where string, l tenant.Limits, ignored ...string) {
+func (o *Overrides) warn(where string, l tenant.Limits, ignored ...string) {
 	if keys := append(withoutEffect(l), ignored...); len(keys) > 0 {
 		o.log.Warn("these limits in the overrides have no effect in tempod", "where", where, "keys", keys)
 	}
 }
 
-// setDistributor makes o warn of limits that need a setting of the distributor.
-func (o *overrides) setDistributor(c *config.DistributorConfig) {
+// SetDistributor makes o warn of limits that need a setting of the distributor.
+func (o *Overrides) SetDistributor(c *config.DistributorConfig) {
 	o.distributor = c
 	o.warnOfDistributor()
 }
 
-func (o *overrides) warnOfDistributor() {
+func (o *Overrides) warnOfDistributor() {
 	if o.distributor == nil {
 		return
 	}
-	limits, known := o.ofOperator(), forwarders.Names(o.distributor.Forwarders)
+	limits, known := o.OfOperator(), forwarders.Names(o.distributor.Forwarders)
 	for _, id := range append(limits.Tenants(), tenant.Wildcard) {
 		l := limits.For(id)
 		for _, name := range l.Forwarders {
 			if !slices.Contains(known, name) {
-				o.log.Warn("spans are not forwarded: add the forwarder to distributor.forwarders", "tenant", id, "forwarder", name)
+				o.log.Warn("spans are not forwarded: add the forwarder to distributor.forwarders",
+					"tenant", id, "forwarder", name)
 			}
 		}
 		if len(l.CostAttribution.Dimensions) > 0 && !o.distributor.Usage.CostAttribution.Enabled {
-			o.log.Warn("cost_attribution.dimensions has no effect: set distributor.usage.cost_attribution.enabled", "tenant", id)
+			o.log.Warn("cost_attribution.dimensions has no effect: set distributor.usage.cost_attribution.enabled",
+				"tenant", id)
 		}
 	}
 }
@@ -170,8 +176,8 @@ func withoutEffect(l tenant.Limits) []string {
 	return keys
 }
 
-// run reloads the file periodically.
-func (o *overrides) run(ctx context.Context) error {
+// Run reloads the file periodically.
+func (o *Overrides) Run(ctx context.Context) error {
 	if o.cfg.File == "" {
 		<-ctx.Done()
 		return nil
@@ -191,30 +197,4 @@ func (o *overrides) run(ctx context.Context) error {
 		}
 		o.good.Set(1)
 	}
-}
-
-// openOverridesAPI follows the limits that tenants set themselves, and serves them if this process is a query-frontend.
-func (e *Engine) openOverridesAPI(ctx context.Context) error {
-	c := e.cfg.Overrides.User
-	if !c.Enabled {
-		return nil
-	}
-	documents := e.bucket
-	if c.Client.Backend != "" {
-		var err error
-		if documents, err = e.openDespiteOutage(ctx, &c.Client); err != nil {
-			return fmt.Errorf("overrides.user_configurable_overrides.client: %w", err)
-		}
-		scheduler := bucketio.New(documents, schedulerConfig(&c.Client, 0), e.log, nil) //nolint:contextcheck // the scheduler runs until it is closed
-		documents, e.closers = scheduler, append(e.closers, scheduler.Close)
-	}
-	store := overridesapi.NewStore(documents, e.limits.setSettings, e.log, e.reg)
-	e.services = append(e.services, service{"overrides of tenants", func(ctx context.Context) error { return store.Run(ctx, c.Poll) }})
-	if e.cfg.Has(config.TargetFrontend) {
-		e.mux.Handle("/api/overrides", overridesapi.New(overridesapi.Config{
-			MultiTenant: e.cfg.MultiTenant, Operator: e.limits.ofOperator, CheckConflicts: c.API.CheckConflicts,
-			Forwarders: forwarders.Names(e.cfg.Distributor.Forwarders),
-		}, store))
-	}
-	return nil
 }

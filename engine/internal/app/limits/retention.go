@@ -1,18 +1,18 @@
-package assembly
+package limits
 
 import (
 	"context"
 	"log/slog"
 	"maps"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/app/lifecycle"
+	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/engine/internal/upkeep/compactor"
 	"github.com/ringctl/ringctl/engine/internal/upkeep/retention"
 	"github.com/ringctl/ringctl/internal/spans/tenant"
-	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
 // highest returns the value of a tenant in the place with the highest precedence that has one.
@@ -29,18 +29,27 @@ func highest[T ~int64](inDefaults T, entries map[string]T, tenantID string) (T, 
 	return 0, retention.Default
 }
 
-// retentions applies the retention of the configuration, or the one that was set if that has gone missing.
-type retentions struct {
+// Retentions applies the retention of the configuration, or the one that was set if that has gone missing.
+type Retentions struct {
 	cfg     *config.Config
-	limits  *overrides
+	limits  *Overrides
 	record  *retention.Record
 	workers *retention.Workers // nil: there are no others
 	log     *slog.Logger
 	zeros   map[string]bool // entries that warnOfZeros has logged
 }
 
+// NewRetentions returns the retentions of a backend worker. With workers, which may be nil, it applies the longest
+// retention of all running workers.
+func NewRetentions(o *Overrides, b bucket.Bucket, workers *retention.Workers, log *slog.Logger) *Retentions {
+	return &Retentions{cfg: o.process, limits: o, record: retention.NewRecord(b, log), workers: workers, log: log}
+}
+
+// Applied returns the retentions that this worker applies.
+func (r *Retentions) Applied() retention.Settings { return r.record.Applied() }
+
 // setting returns the configured retention of a tenant. A zero in the overrides stands for that of the backend worker.
-func (r *retentions) setting(written tenant.Written, tenantID string) (s retention.Setting) {
+func (r *Retentions) setting(written tenant.Written, tenantID string) (s retention.Setting) {
 	defaults := r.cfg.Overrides.Defaults.Compaction
 	s.Size.Bytes, s.Size.Source = highest(defaults.MaxStoredBytes, written.Sizes, tenantID)
 	s.Period, s.Source = highest(time.Duration(defaults.BlockRetention), written.Retentions, tenantID)
@@ -54,8 +63,8 @@ func (r *retentions) setting(written tenant.Written, tenantID string) (s retenti
 	return s
 }
 
-// compaction is [overrides.compaction] with the retention and the size limit that apply.
-func (r *retentions) compaction(tenantID string, all compactor.Config) (compactor.Config, bool) {
+// Compaction applies the limits of a tenant to the settings for all, with the retention and the size limit in force.
+func (r *Retentions) Compaction(tenantID string, all compactor.Config) (compactor.Config, bool) {
 	c, merge := r.limits.compaction(tenantID, all)
 	applied := r.record.Of(tenantID, r.setting(r.limits.writtenRetentions(), tenantID))
 	c.Retention, c.MaxStored = applied.Period, applied.Size.Bytes
@@ -65,8 +74,8 @@ func (r *retentions) compaction(tenantID string, all compactor.Config) (compacto
 	return c, merge
 }
 
-// update notes the configured retentions in the bucket.
-func (r *retentions) update(ctx context.Context) {
+// Update notes the configured retentions in the bucket.
+func (r *Retentions) Update(ctx context.Context) {
 	written := r.limits.writtenRetentions()
 	configured := retention.Settings{Shared: r.setting(written, tenant.Wildcard), Tenants: map[string]retention.Setting{}}
 	for _, id := range slices.AppendSeq(slices.Collect(maps.Keys(written.Retentions)), maps.Keys(written.Sizes)) {
@@ -81,7 +90,7 @@ func (r *retentions) update(ctx context.Context) {
 }
 
 // warnOfZeros logs each zero in the overrides that deletes, because the same value of the backend worker keeps.
-func (r *retentions) warnOfZeros(written tenant.Written) {
+func (r *Retentions) warnOfZeros(written tenant.Written) {
 	zeros := map[string]bool{}
 	warn := func(where, tenantID string) {
 		period := r.record.Period(tenantID, r.setting(written, tenantID))
@@ -102,34 +111,17 @@ func (r *retentions) warnOfZeros(written tenant.Written) {
 	r.zeros = zeros
 }
 
-// during runs work, and updates the record before it and until it returns.
-func (r *retentions) during(ctx context.Context, work func(context.Context) error) error {
-	return alongside(ctx, max(r.cfg.Worker.Compaction.Every, time.Second), r.update, work)
+// During runs work, and updates the record before it and until it returns.
+func (r *Retentions) During(ctx context.Context, work func(context.Context) error) error {
+	return lifecycle.Alongside(ctx, max(r.cfg.Worker.Compaction.Every, time.Second), r.Update, work)
 }
 
-// alongside runs work, and calls update before it and at an interval until it returns.
-func alongside(
-	ctx context.Context, every time.Duration, update func(context.Context), work func(context.Context) error,
-) error {
-	update(ctx)
-	var updating sync.WaitGroup
-	defer updating.Wait()
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	updating.Go(func() {
-		for clock.Sleep(ctx, every) == nil {
-			update(ctx)
-		}
-	})
-	return work(ctx)
-}
-
-// retentionOf returns the retention of a tenant for a process that may lack the settings of the backend workers.
-func (e *Engine) retentionOf(ctx context.Context, tenantID string) (time.Duration, error) {
-	noted, err := retention.Read(ctx, e.bucket, retention.ObjectName)
+// RetentionOf returns the retention of a tenant for a process that may lack the settings of the backend workers.
+func (o *Overrides) RetentionOf(ctx context.Context, b bucket.Bucket, tenantID string) (time.Duration, error) {
+	noted, err := retention.Read(ctx, b, retention.ObjectName)
 	s := noted.Of(tenantID)
 	if s.Source == retention.Default {
-		s = (&retentions{cfg: &e.cfg}).setting(e.limits.writtenRetentions(), tenantID)
+		s = (&Retentions{cfg: o.process}).setting(o.writtenRetentions(), tenantID)
 	}
 	return max(s.Period, 0), err
 }

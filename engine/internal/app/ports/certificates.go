@@ -1,18 +1,43 @@
-package assembly
+package ports
 
 import (
+	"cmp"
 	"crypto/tls"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/ringctl/ringctl/engine/internal/app/config"
 	"github.com/ringctl/ringctl/internal/support/security"
 )
 
-// checkNodeName refuses a certificate that other nodes would refuse, because it lacks the name that they expect.
+// loadNodeTLS loads the certificates of the process, and those with which it calls other nodes.
+func (p *Ports) loadNodeTLS() (err error) {
+	p.TLS, err = security.Open(p.cfg.TLS, p.log)
+	if err != nil {
+		return err
+	}
+	p.NodeTLS, err = p.listenerTLS(p.cfg.Server.GRPCTLS)
+	if err != nil {
+		return fmt.Errorf("server.grpc_tls_config: %w", err)
+	}
+	return nil
+}
+
+// listenerTLS returns the certificates of a listener: its own, or those of the process.
+func (p *Ports) listenerTLS(l *security.ListenerConfig) (*security.Source, error) {
+	if l == nil || l.CertFile == "" {
+		return p.TLS, nil
+	}
+	s, err := security.Open(l.Over(p.cfg.TLS), p.log)
+	p.certificates = append(p.certificates, s)
+	return s, err
+}
+
+// CheckNodeName refuses a certificate that other nodes would refuse, because it lacks the name that they expect.
 //
 // Otherwise all processes would be ready, and no call would succeed.
-func checkNodeName(c *config.Config, nodes *tls.Config) error {
+func CheckNodeName(c *config.Config, nodes *tls.Config) error {
 	if nodes == nil || nodes.ServerName == "" || len(nodes.Certificates) == 0 || nodes.Certificates[0].Leaf == nil {
 		return nil
 	}
@@ -37,4 +62,21 @@ func checkNodeUsage(c *config.Config, s *security.Source) error {
 		return nil
 	}
 	return security.CheckUsage(calls)
+}
+
+// CertificateExpiries returns those of the listeners, and of the files with which this process calls other servers.
+func (p *Ports) CertificateExpiries() (all []security.Expiry) {
+	for _, s := range append([]*security.Source{p.TLS}, p.certificates...) {
+		all = append(all, s.Expiries()...)
+	}
+	c := p.cfg
+	if c.Memberlist.TLSEnabled {
+		all = append(all, security.ReadExpiries(c.Memberlist.TLS.CertPath, c.Memberlist.TLS.CAPath)...)
+	}
+	all = append(all, security.ReadExpiries(c.Storage.Trace.S3.TLSCertPath, c.Storage.Trace.S3.TLSCAPath)...)
+	all = append(all, security.ReadExpiries(c.Ingest.Kafka.TLSCertPath, c.Ingest.Kafka.TLSCAPath)...)
+	slices.SortFunc(all, func(a, b security.Expiry) int {
+		return cmp.Or(strings.Compare(a.Path, b.Path), a.NotAfter.Compare(b.NotAfter))
+	})
+	return slices.CompactFunc(all, func(a, b security.Expiry) bool { return a.Path == b.Path })
 }

@@ -1,18 +1,89 @@
-package assembly
+// Package replicas treats the ingester and the live-store of one process as a set.
+package replicas
 
 import (
+	"context"
+	"errors"
 	"fmt"
-	"net/http"
+	"io"
+	"maps"
 	"slices"
 	"strings"
+	"text/tabwriter"
+	"time"
 
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/engine/internal/node/peer"
+	"github.com/ringctl/ringctl/engine/internal/query"
+	"github.com/ringctl/ringctl/engine/internal/replication/replica"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
-// lostSpans describes what the replicas of this process have lost for good; "" for nothing.
-func (e *Engine) lostSpans() string {
+// Local has the replicas of this process, by role. A process has none, one or both. Add them before the process runs.
+type Local map[peer.Role]*replica.Replica
+
+// ringOf names the ring of each role. The targets have the same names.
+var ringOf = map[peer.Role]string{
+	peer.RoleIngester: ringapi.HeldByIngesters, peer.RoleLiveStore: ringapi.HeldByLiveStores,
+}
+
+// OwnBlock returns a block that a replica still has on its disk, or nil.
+func (l Local) OwnBlock(tenantID, id string) columnar.Source {
+	for _, r := range l {
+		if own := r.OwnBlock(tenantID, id); own != nil {
+			return own
+		}
+	}
+	return nil
+}
+
+// OwnDirs returns the folders in which the replicas of this process would have a block.
+func (l Local) OwnDirs(tenantID, id string) (dirs []string) {
+	for _, r := range l {
+		dirs = append(dirs, r.Store().BlockDir(tenantID, id))
+	}
+	return dirs
+}
+
+// RecentSpans counts the spans of a trace in each replica of this process.
+func (l Local) RecentSpans(ctx context.Context, tenantID string, id trace.ID) (map[string]int, error) {
+	out := map[string]int{}
+	for role, r := range l {
+		response, err := r.Query(ctx, &query.Request{Tenant: tenantID, TraceID: &id})
+		if err != nil {
+			return nil, err
+		}
+		var spans trace.Batch
+		if err := spans.Reset(response.Trace); err != nil {
+			return nil, err
+		}
+		out[ringOf[role]] = spans.Spans()
+	}
+	return out, nil
+}
+
+// Flush uploads the spans of all replicas.
+func (l Local) Flush(ctx context.Context) (err error) {
+	for _, r := range l {
+		err = errors.Join(err, r.Store().Flush(ctx))
+	}
+	return err
+}
+
+// AreNew reports whether there are replicas, and all of them have started on an empty disk at about this time.
+func (l Local) AreNew(started time.Time) bool {
+	areNew := len(l) > 0
+	for _, r := range l {
+		areNew = areNew && started.Sub(r.Store().CompleteSince()).Abs() < time.Minute && len(r.Store().Tenants()) == 0
+	}
+	return areNew
+}
+
+// LostSpans describes what the replicas of this process have lost for good; "" for nothing.
+func (l Local) LostSpans() string {
 	var losses []string
-	for _, r := range e.replicas {
+	for _, r := range l {
 		if loss := r.Lost(); loss != nil {
 			losses = append(losses, loss.String())
 		}
@@ -20,37 +91,55 @@ func (e *Engine) lostSpans() string {
 	return strings.Join(losses, "; ")
 }
 
-// acceptLoss ends the marking of results that may lack lost spans.
-func (e *Engine) acceptLoss(w http.ResponseWriter, req *http.Request) {
-	if name := req.URL.Query().Get("absent"); name != "" {
-		e.giveUp(w, req, name)
-		return
-	}
-	lost := e.lostSpans()
-	if lost == "" {
-		http.Error(w, "this process has lost no spans", http.StatusNotFound)
-		return
-	}
-	for _, r := range e.replicas {
+// AcceptLoss ends the marking of results that may lack the spans of [Local.LostSpans].
+func (l Local) AcceptLoss() error {
+	for _, r := range l {
 		if err := r.Store().AcceptLoss(); err != nil {
-			http.Error(w, err.Error(), http.StatusInternalServerError)
-			return
+			return err
 		}
 	}
-	e.log.Warn("an operator has accepted a loss", "loss", lost)
-	fmt.Fprintln(textResponse(w), "accepted:", lost)
+	return nil
 }
 
-// giveUp forgets an absent replica. It is the way out for a cluster that has neither gossip nor an admin token.
-func (e *Engine) giveUp(w http.ResponseWriter, req *http.Request, name string) {
-	absent := slices.DeleteFunc(e.absentReplicas(), func(a ringapi.Absence) bool { return a.InRing || a.Name != name })
-	if len(absent) == 0 {
-		http.Error(w, "no absent replica has this name; see: ringctl status", http.StatusNotFound)
-		return
+// CannotStore returns why replicas cannot store spans, by the name of their ring.
+func (l Local) CannotStore() map[string]string {
+	reasons := map[string]string{}
+	for role, r := range l {
+		if err := r.Store().WriteError(); err != nil {
+			reasons[ringOf[role]] = err.Error()
+		}
 	}
-	if err := e.register.Forget(req.Context(), ringapi.GiveUp(absent)); err != nil {
-		http.Error(w, err.Error(), http.StatusInternalServerError)
-		return
+	return reasons
+}
+
+// RingsWithOutdatedSpans returns [ringapi.Node].OutdatedIn.
+func (l Local) RingsWithOutdatedSpans() (names []string) {
+	for role, r := range l {
+		if r.Store().HasAnyOutdated() {
+			names = append(names, ringOf[role])
+		}
 	}
-	fmt.Fprintln(textResponse(w), "forgotten:", ringapi.DescribeAbsences(absent))
+	slices.Sort(names)
+	return names
+}
+
+// WriteStatus lists the replicas that hold the same recent spans as those of this process.
+func (l Local) WriteStatus(w io.Writer) {
+	t := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
+	for role, r := range l {
+		for _, p := range r.Status() {
+			name := strings.ToLower(strings.TrimPrefix(role.String(), "ROLE_"))
+			fmt.Fprintf(t, "%s\t%s\t%s\tlast equal %s ago\n", name, p.ID, p.State, p.Synced.Round(100*time.Millisecond))
+		}
+	}
+	t.Flush() //nolint:errcheck // the client is gone
+	over := map[string]bool{}
+	for _, r := range l {
+		for _, id := range r.Store().OverColumnLimit() {
+			over[id] = true
+		}
+	}
+	for _, id := range slices.Sorted(maps.Keys(over)) {
+		fmt.Fprintf(w, "tenant %s has more attribute keys than columns: searching for rare attributes takes longer\n", id)
+	}
 }

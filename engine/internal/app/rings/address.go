@@ -1,4 +1,4 @@
-package assembly
+package rings
 
 import (
 	"cmp"
@@ -11,9 +11,9 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/app/config"
 )
 
-// reachableHost returns the host that a process without gossip registers in the rings: the one it listens on, or else an
-// address of the machine, preferably a private one of IPv4. It is "" if the machine has none.
-func reachableHost(listen string, own []net.Addr) string {
+// ReachableHost returns the host that a process without gossip registers in the rings: the one it listens on, or else
+// an address of the machine, preferably a private one of IPv4. It is "" if the machine has none.
+func ReachableHost(listen string, own []net.Addr) string {
 	if listen != "" && !net.ParseIP(listen).IsUnspecified() {
 		return listen
 	}
@@ -53,12 +53,12 @@ func resolveHost(host string) []net.IP {
 	return ips
 }
 
-// chooseHosts returns the configured host for the rings, and the IP address that gossip advertises. Each is "" if the
+// ChooseHosts returns the configured host for the rings, and the IP address that gossip advertises. Each is "" if the
 // usual choice applies.
 //
 // Gossip follows the host of the rings only to an address of this machine on which it listens. Another address belongs
 // to a proxy or to NAT, which may not forward the gossip port.
-func chooseHosts(
+func ChooseHosts(
 	cfg *config.Config, addrsOf func(name string) []net.Addr, resolve func(string) []net.IP, log *slog.Logger,
 ) (inRings, inGossip string) {
 	inRings, _ = config.Announced(cfg)
@@ -67,7 +67,7 @@ func chooseHosts(
 	names := cfg.Instance.Interfaces()
 	if inRings == "" && len(names) > 0 && isOpen(cmp.Or(cfg.Server.GRPCAddress, cfg.ListenHost())) {
 		for _, name := range names {
-			inRings = cmp.Or(inRings, reachableHost("", addrsOf(name)))
+			inRings = cmp.Or(inRings, ReachableHost("", addrsOf(name)))
 		}
 		if inRings == "" {
 			log.Warn("no interface of instance.interface_names has an address, so another address is announced",
@@ -75,7 +75,7 @@ func chooseHosts(
 		}
 	}
 	isBound := slices.ContainsFunc(cfg.Memberlist.BindAddr, func(a string) bool { return !isOpen(a) })
-	if inRings == "" || inGossip != "" || isBound || !cfg.Clustered() || !gossips(cfg) {
+	if inRings == "" || inGossip != "" || isBound || !cfg.Clustered() || !Gossips(cfg) {
 		return inRings, inGossip
 	}
 	own := addrsOf("")

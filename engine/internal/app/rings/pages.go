@@ -1,19 +1,16 @@
-package assembly
+package rings
 
 import (
-	"context"
 	"slices"
-	"sync"
-	"time"
 
-	"github.com/ringctl/ringctl/client"
-	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/engine/internal/admin/ringadmin"
 	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/app/horizon"
 )
 
-// openForPages opens the stores of the rings that a query-frontend does not use itself. Its address is the one that
+// OpenForPages opens the stores of the rings that a query-frontend does not use itself. Its address is the one that
 // people have, so it serves their pages too. It does not watch the rings: a page reads its ring when it is requested.
-func (r *rings) openForPages() error {
+func (r *Rings) OpenForPages() error {
 	for _, name := range []string{config.RingDistributor, config.RingIngester, config.RingLiveStore,
 		config.RingPartitions, config.RingWorker} {
 		s := config.RingNamed(name)
@@ -28,40 +25,28 @@ func (r *rings) openForPages() error {
 	return nil
 }
 
-const (
-	// outlooksTimeout bounds the wait of a page. After it, the next step of a partition is unknown.
-	outlooksTimeout = 2 * time.Second
-	// outlooksLife is the time for which a reading is used again, for each node of the cluster.
-	outlooksLife = 5 * headlineLife
-)
-
-// outlooks reads the next steps of partitions for the pages. For a partition that is on its way out, that reads the
-// views of all nodes. So only one reading runs at a time, and pages share it.
-type outlooks struct {
-	open func() (*client.Client, error)
-
-	mu      sync.Mutex
-	client  *client.Client // remembers since when blocks have the data of a partition
-	last    *client.Outlooks
-	expires time.Time
-}
-
-func (o *outlooks) read(ctx context.Context, s *model.Snapshot) *client.Outlooks {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	if time.Now().Before(o.expires) {
-		return o.last
+// Pages configures the admin pages of the rings that were opened.
+func (r *Rings) Pages() ringadmin.Config {
+	admin := r.cfg.RingAdmin
+	pages := ringadmin.Config{Cluster: r.cfg.Memberlist.ClusterLabel, Server: r.cfg.Instance.ID,
+		TokenFile: admin.TokenFile, ClientCertificates: admin.ClientCertificates,
+		DownscaleWithoutCredential: admin.OpenDownscale, AuditFile: admin.AuditFile,
+		QueryHorizon: horizon.Lookback(r.cfg), Downscaler: r.downscaler}
+	if r.Cluster != nil {
+		pages.Gossip = r.Cluster
 	}
-	if o.client == nil {
-		c, err := o.open()
-		if err != nil { // the headline reports it
-			return nil
+	for i := range config.RingTable {
+		s := &config.RingTable[i]
+		store := r.stores[s.Name]
+		switch {
+		case store == nil:
+		case s.Partitions != nil:
+			pages.PartitionRings = append(pages.PartitionRings, ringadmin.PartitionRing{Name: s.Name, Title: s.Title,
+				Key: s.StoreKey(r.cfg), Path: s.Path, Store: store, Instances: s.Owners})
+		default:
+			pages.Rings = append(pages.Rings, ringadmin.Ring{Name: s.Name, Title: s.Title,
+				Key: s.StoreKey(r.cfg), Path: s.Path, Store: store, Lookup: s.LookupConfig(r.cfg)})
 		}
-		o.client = c
 	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), outlooksTimeout)
-	defer cancel()
-	o.last = o.client.Outlooks(ctx, s, client.OutlookRequest{})
-	o.expires = time.Now().Add(min(time.Duration(1+len(s.Nodes))*outlooksLife, headlineMaxAge))
-	return o.last
+	return pages
 }

@@ -1,4 +1,4 @@
-package assembly
+package risks
 
 import (
 	"cmp"
@@ -8,18 +8,21 @@ import (
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
-// exportEntrance exports the counts from which ringctl decides that writes are refused, so that the alerts can apply
+// Receiver counts the exports that arrive.
+type Receiver interface{ Arrivals() *ringapi.Arrivals }
+
+// Distributor counts the tenants that limits refuse.
+type Distributor interface{ Admission() *ringapi.Admission }
+
+// ExportEntrance exports the counts from which ringctl decides that writes are refused, so that the alerts can apply
 // the same rules to the same facts.
-func (e *Engine) exportEntrance() {
-	if e.receiver == nil {
-		return
-	}
+func ExportEntrance(r Receiver, d Distributor, reg prometheus.Registerer) {
 	gauge := func(name, help string, value func() int) {
-		e.reg.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: name, Help: help},
+		reg.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: name, Help: help},
 			func() float64 { return float64(value()) }))
 	}
-	arrivals := func() *ringapi.Arrivals { return cmp.Or(e.receiver.Arrivals(), new(ringapi.Arrivals)) }
-	admission := func() *ringapi.Admission { return cmp.Or(e.distributor.Admission(), new(ringapi.Admission)) }
+	arrivals := func() *ringapi.Arrivals { return cmp.Or(r.Arrivals(), new(ringapi.Arrivals)) }
+	admission := func() *ringapi.Admission { return cmp.Or(d.Admission(), new(ringapi.Admission)) }
 	gauge("tempod_receiver_latest_exports", "Exports that have arrived in the last 30 seconds.",
 		func() int { return arrivals().Total })
 	gauge("tempod_receiver_latest_refused_exports", "Exports of the last 30 seconds that were refused, other than by "+

@@ -1,4 +1,4 @@
-package assembly
+package risks
 
 import (
 	"context"
@@ -6,13 +6,14 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/ringctl/ringctl/engine/internal/app/lifecycle"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 	"github.com/ringctl/ringctl/internal/support/clock"
 	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
-// backlog returns the arrival of the oldest data that is not in the bucket, and the age that such data usually reaches.
-type backlog func() (oldest time.Time, usual time.Duration)
+// Backlog returns the arrival of the oldest data that is not in the bucket, and the age that such data usually reaches.
+type Backlog func() (oldest time.Time, usual time.Duration)
 
 // shortestStall is the least time for which work must be behind before it counts as stalled.
 const shortestStall = 30 * time.Second
@@ -35,7 +36,7 @@ func (s *stallTimer) expired(behind bool, patience time.Duration, now time.Time)
 type progressCheck func(now time.Time) ringapi.Progress
 
 // uploadCheck reports a stall when data stays out of the bucket for twice the usual time.
-func uploadCheck(read backlog) progressCheck {
+func uploadCheck(read Backlog) progressCheck {
 	const leeway = 20 * time.Second // for writing and uploading a block, however short max_block_duration is
 	var timer stallTimer
 	return func(now time.Time) ringapi.Progress {
@@ -61,47 +62,44 @@ func failureCheck(work ringapi.Work, fails func() bool, patience time.Duration, 
 	}
 }
 
-func (e *Engine) progressChecks() (checks []progressCheck) {
-	for _, read := range e.risks.backlogs {
+func (w *Watcher) progressChecks() (checks []progressCheck) {
+	for _, read := range w.cfg.Backlogs {
 		checks = append(checks, uploadCheck(read))
 	}
-	if e.catalog != nil && !e.noBucket {
+	if w.cfg.ListingFails != nil {
 		checks = append(checks,
-			failureCheck(ringapi.WorkListing, e.catalog.PollFails, 4*e.cfg.Storage.Trace.Poll, "reading the block list"))
+			failureCheck(ringapi.WorkListing, w.cfg.ListingFails, 4*w.cfg.Poll, "reading the block list"))
 	}
-	if w := e.risks.worker; w != nil {
-		checks = append(checks, failureCheck(ringapi.WorkMerges, w.MergesFail, 0, "a merge of blocks"),
-			failureCheck(ringapi.WorkRetention, w.MaintenanceFails, 30*e.cfg.Worker.Compaction.Every,
+	if worker := w.cfg.Worker; worker != nil {
+		checks = append(checks, failureCheck(ringapi.WorkMerges, worker.MergesFail, 0, "a merge of blocks"),
+			failureCheck(ringapi.WorkRetention, worker.MaintenanceFails, 30*w.cfg.Cycle,
 				"the maintenance cycle, which deletes expired blocks,"))
 	}
 	return checks
 }
 
 // watchProgress adds the service that observes the background work, and exports the age of the backlog.
-func (e *Engine) watchProgress() {
-	for _, r := range e.replicas {
-		e.risks.backlogs = append(e.risks.backlogs, r.Store().Backlog)
-	}
-	e.reg.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "tempod_oldest_not_uploaded_seconds",
+func (w *Watcher) watchProgress(p *lifecycle.Process) {
+	p.Metrics.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "tempod_oldest_not_uploaded_seconds",
 		Help: "Age of the oldest acknowledged span that this process has yet to upload; 0 if there is none."},
 		func() (age float64) {
-			for _, read := range e.risks.backlogs {
+			for _, read := range w.cfg.Backlogs {
 				if oldest, _ := read(); !oldest.IsZero() {
 					age = max(age, time.Since(oldest).Seconds())
 				}
 			}
 			return age
 		}))
-	checks := e.progressChecks()
-	e.services = append(e.services, service{"progress", func(ctx context.Context) error {
+	checks := w.progressChecks()
+	p.Add("progress", func(ctx context.Context) error {
 		for ctx.Err() == nil {
 			all := make([]ringapi.Progress, len(checks))
 			for i, check := range checks {
 				all[i] = check(time.Now())
 			}
-			e.risks.progress.Store(&all)
+			w.progress.Store(&all)
 			_ = clock.Sleep(ctx, 5*time.Second) // the loop checks ctx
 		}
 		return nil
-	}})
+	})
 }

@@ -1,4 +1,4 @@
-package assembly
+package risks
 
 import (
 	"math/rand/v2"

@@ -1,52 +1,104 @@
-package assembly
+// Package risks finds what will cost data or stop working unless someone acts: certificates that expire, backups that
+// are missing, and background work that has stalled. Start with [Watch].
+package risks
 
 import (
 	"cmp"
 	"context"
 	"fmt"
 	"maps"
-	"slices"
-	"strings"
 	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/ringctl/ringctl/engine/internal/upkeep/backendworker"
+	"github.com/ringctl/ringctl/engine/internal/app/lifecycle"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 	"github.com/ringctl/ringctl/internal/support/humanize"
 	"github.com/ringctl/ringctl/internal/support/metric"
 	"github.com/ringctl/ringctl/internal/support/security"
 )
 
-// risks has the inputs of [Engine.currentRisks].
-type risks struct {
-	certificates []*security.Source    // of listeners with their own
-	worker       *backendworker.Worker // nil if this process runs none
-	lastBackup   atomic.Pointer[time.Time]
-	strangers    atomic.Pointer[[]string] // backend workers of other installations
-	expiries     atomic.Pointer[[]security.Expiry]
-	backlogs     []backlog
-	progress     atomic.Pointer[[]ringapi.Progress]
+// Config names what a process can observe.
+type Config struct {
+	// Certificates returns when the certificates of the process expire.
+	Certificates func() []security.Expiry
+	// Backlogs has an entry for each component that uploads spans.
+	Backlogs []Backlog
+	// ListingFails reports whether the last poll of the block list has failed. If it is nil, polls are not observed.
+	ListingFails func() bool
+	Poll         time.Duration // blocklist_poll
+
+	// Worker and Bucket are nil if the process runs no backend worker.
+	Worker       Worker
+	Bucket       Bucket
+	Cycle        time.Duration // compaction_cycle
+	MaxBackupAge time.Duration // 0 for no limit
+}
+
+// Worker is a backend worker.
+type Worker interface {
+	// CutShort returns the tenants of which under a quarter of the retention fits.
+	CutShort() []string
+	// Evicted signals that the result of CutShort may have changed.
+	Evicted() <-chan struct{}
+	MergesFail() bool
+	MaintenanceFails() bool
+}
+
+// Bucket knows who else works on the bucket.
+type Bucket interface {
+	// LastBackup returns the start of the last complete backup. It is zero before the first attempt, and the start of
+	// Unix time if all attempts have failed.
+	LastBackup() time.Time
+	// Strangers returns the backend workers of other installations.
+	Strangers() []string
+}
+
+// Watcher knows the risks of a process. It is safe for concurrent use.
+type Watcher struct {
+	cfg      Config
+	expiries atomic.Pointer[[]security.Expiry]
+	progress atomic.Pointer[[]ringapi.Progress]
+}
+
+// Watch adds the services that observe the risks, export them as metrics, and log each one every hour.
+func Watch(c Config, p *lifecycle.Process) *Watcher {
+	w := &Watcher{cfg: c}
+	w.watchProgress(p)
+	w.export(p)
+	return w
 }
 
 // valueOf returns the zero value until one is stored.
 func valueOf[T any](p *atomic.Pointer[T]) T { return *cmp.Or(p.Load(), new(T)) }
 
-// currentRisks returns what will cost data or stop working unless someone acts. The log, the alerts and the findings
+// Progress returns the state of each kind of background work.
+func (w *Watcher) Progress() []ringapi.Progress { return valueOf(&w.progress) }
+
+// ofBucket returns zero values for a process that does not watch the bucket.
+func (w *Watcher) ofBucket() (lastBackup time.Time, strangers []string) {
+	if w.cfg.Bucket == nil {
+		return time.Time{}, nil
+	}
+	return w.cfg.Bucket.LastBackup(), w.cfg.Bucket.Strangers()
+}
+
+// Current returns what will cost data or stop working unless someone acts. The log, the alerts and the findings
 // of ringctl all come from here, so that they agree.
-func (e *Engine) currentRisks(now time.Time) (all []ringapi.Risk) {
+func (w *Watcher) Current(now time.Time) (all []ringapi.Risk) {
 	add := func(kind, format string, args ...any) {
 		all = append(all, ringapi.Risk{Kind: kind, Text: fmt.Sprintf(format, args...)})
 	}
-	for _, x := range valueOf(&e.risks.expiries) {
+	for _, x := range valueOf(&w.expiries) {
 		if at := x.NotAfter.UTC().Format(time.RFC3339); now.After(x.NotAfter) {
 			add(ringapi.RiskCertificate, "a certificate in %s has expired at %s; renew it", x.Path, at)
 		} else if x.IsNear(now) {
 			add(ringapi.RiskCertificate, "a certificate in %s expires at %s; renew it", x.Path, at)
 		}
 	}
-	switch last, limit := valueOf(&e.risks.lastBackup), e.cfg.Worker.MaxBackupAge; {
+	last, strangers := w.ofBucket()
+	switch limit := w.cfg.MaxBackupAge; {
 	case last.IsZero() || limit == 0:
 	case last.Unix() == 0:
 		add(ringapi.RiskBackup, "tempod backup has run, but no backup of this installation is complete")
@@ -54,17 +106,17 @@ func (e *Engine) currentRisks(now time.Time) (all []ringapi.Risk) {
 		add(ringapi.RiskBackup, "the last complete backup began at %s, more than %s ago",
 			last.UTC().Format(time.RFC3339), humanize.Duration(limit))
 	}
-	if ids := valueOf(&e.risks.strangers); len(ids) > 0 {
+	if len(strangers) > 0 {
 		add(ringapi.RiskSharedBucket, "another installation uses this bucket (backend worker %s), so the longest "+
-			"retention applies; give each its own bucket or prefix", humanize.List(ids, 3))
+			"retention applies; give each its own bucket or prefix", humanize.List(strangers, 3))
 	}
-	if e.risks.worker != nil {
-		if ids := e.risks.worker.CutShort(); len(ids) > 0 {
+	if w.cfg.Worker != nil {
+		if ids := w.cfg.Worker.CutShort(); len(ids) > 0 {
 			add(ringapi.RiskRetention, "under a quarter of the retention fits into the disk space or "+
 				"max_stored_bytes (tenant %s)", humanize.List(ids, 3))
 		}
 	}
-	for _, p := range valueOf(&e.risks.progress) {
+	for _, p := range valueOf(&w.progress) {
 		if p.Stalled != "" {
 			add(p.Work.Finding(), "%s", p.Stalled)
 		}
@@ -72,30 +124,11 @@ func (e *Engine) currentRisks(now time.Time) (all []ringapi.Risk) {
 	return all
 }
 
-// certificateExpiries returns those of the listeners, and of the files with which this process calls other servers.
-func (e *Engine) certificateExpiries() (all []security.Expiry) {
-	for _, s := range append([]*security.Source{e.tls}, e.risks.certificates...) {
-		all = append(all, s.Expiries()...)
-	}
-	c := &e.cfg
-	if c.Memberlist.TLSEnabled {
-		all = append(all, security.ReadExpiries(c.Memberlist.TLS.CertPath, c.Memberlist.TLS.CAPath)...)
-	}
-	all = append(all, security.ReadExpiries(c.Storage.Trace.S3.TLSCertPath, c.Storage.Trace.S3.TLSCAPath)...)
-	all = append(all, security.ReadExpiries(c.Ingest.Kafka.TLSCertPath, c.Ingest.Kafka.TLSCAPath)...)
-	slices.SortFunc(all, func(a, b security.Expiry) int {
-		return cmp.Or(strings.Compare(a.Path, b.Path), a.NotAfter.Compare(b.NotAfter))
-	})
-	return slices.CompactFunc(all, func(a, b security.Expiry) bool { return a.Path == b.Path })
-}
-
-// openRisks exports the risks as metrics, and logs each one every hour.
-func (e *Engine) openRisks() error {
-	e.watchProgress()
-	e.exportEntrance()
+// export adds the service that updates the metrics and the log.
+func (w *Watcher) export(p *lifecycle.Process) {
 	gauge := func(name, help string, labels ...string) *prometheus.GaugeVec {
 		g := metric.NewGaugeVec(prometheus.GaugeOpts{Name: name, Help: help}, labels)
-		e.reg.MustRegister(g)
+		p.Metrics.MustRegister(g)
 		return g
 	}
 	found := gauge("tempod_risk", "1 while the process has the finding of ringctl doctor that the label names.", "kind")
@@ -104,11 +137,11 @@ func (e *Engine) openRisks() error {
 		"Start of the last complete backup; 0 if all have failed, and absent before the first attempt.")
 	logged := map[ringapi.Risk]time.Time{}
 	update := func(now time.Time) {
-		e.risks.expiries.Store(new(e.certificateExpiries()))
-		for _, x := range valueOf(&e.risks.expiries) {
+		w.expiries.Store(new(w.cfg.Certificates()))
+		for _, x := range valueOf(&w.expiries) {
 			expiry.WithLabelValues(x.Path).Set(float64(x.NotAfter.Unix()))
 		}
-		if last := valueOf(&e.risks.lastBackup); !last.IsZero() {
+		if last, _ := w.ofBucket(); !last.IsZero() {
 			lastBackup.WithLabelValues().Set(float64(last.Unix()))
 		}
 		values := map[string]float64{
@@ -118,11 +151,11 @@ func (e *Engine) openRisks() error {
 			values[work.Finding()] = 0
 		}
 		maps.DeleteFunc(logged, func(_ ringapi.Risk, at time.Time) bool { return now.Sub(at) >= time.Hour })
-		for _, r := range e.currentRisks(now) {
+		for _, r := range w.Current(now) {
 			values[r.Kind] = 1
 			if logged[r].IsZero() {
 				logged[r] = now
-				e.log.Warn(r.Text, "finding", r.Kind)
+				p.Log.Warn(r.Text, "finding", r.Kind)
 			}
 		}
 		for kind, value := range values {
@@ -130,10 +163,10 @@ func (e *Engine) openRisks() error {
 		}
 	}
 	update(time.Now())
-	e.services = append(e.services, service{"risks", func(ctx context.Context) error {
+	p.Add("risks", func(ctx context.Context) error {
 		var evicted <-chan struct{}
-		if e.risks.worker != nil {
-			evicted = e.risks.worker.Evicted()
+		if w.cfg.Worker != nil {
+			evicted = w.cfg.Worker.Evicted()
 		}
 		for ctx.Err() == nil {
 			select {
@@ -144,6 +177,5 @@ func (e *Engine) openRisks() error {
 			update(time.Now())
 		}
 		return nil
-	}})
-	return nil
+	})
 }

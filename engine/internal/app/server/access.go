@@ -1,16 +1,21 @@
-package assembly
+package server
 
 import (
 	"cmp"
 	"net/http"
-	"net/url"
-	"path"
 	"strings"
 
 	"github.com/ringctl/ringctl/engine/internal/admin/traceadmin"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 	"github.com/ringctl/ringctl/internal/spans/auth"
 	"github.com/ringctl/ringctl/internal/spans/traceapi"
+)
+
+// The pages that show something of all tenants.
+const (
+	GeneratedPath = "/metrics/generated" // the metrics made of spans
+	UsagePath     = "/usage_metrics"     // cost attribution, with attribute values
+	OverridesPath = "/status/overrides"
 )
 
 // accessOfPath returns the access that a request to the HTTP port needs if clients have tokens: all paths of the API
@@ -34,16 +39,16 @@ func accessOfPath(r *http.Request) auth.Access {
 	return auth.Read
 }
 
-// tenantOfPath returns the tenant whose spans a path names instead of the X-Scope-OrgID. "*" is every tenant, which only
-// a token without a list of tenants permits.
+// tenantOfPath returns the tenant whose spans a path names instead of the X-Scope-OrgID. "*" is every tenant, which
+// only a token without a list of tenants permits.
 func tenantOfPath(r *http.Request) string {
-	if r.URL.Path == generatedPath {
+	if r.URL.Path == GeneratedPath {
 		return cmp.Or(r.URL.Query().Get("tenant"), "*")
 	}
-	if r.URL.Path == usagePath || r.URL.Path == overridesPath {
+	if r.URL.Path == UsagePath || r.URL.Path == OverridesPath {
 		return "*"
 	}
-	if id, ok := strings.CutPrefix(r.URL.Path, overridesPath+"/"); ok {
+	if id, ok := strings.CutPrefix(r.URL.Path, OverridesPath+"/"); ok {
 		return cmp.Or(id, "*")
 	}
 	rest, _ := strings.CutPrefix(r.URL.Path, ringapi.Prefix+"/tenants/")
@@ -71,29 +76,4 @@ func accessOfMethod(method string) auth.Access {
 		return auth.Read
 	}
 	return ""
-}
-
-// apiHandler returns the handler of the HTTP port. Paths are checked after the prefix has been removed from them.
-func (e *Engine) apiHandler() http.Handler {
-	routes := e.withDistinctTenants(e.mux)
-	pages := withPrefix(e.cfg.HTTPPrefix, withTenantOfPath(e.tokens.Handler(accessOfPath, routes)))
-	pages = e.withSlashAfterPrefix(pages)
-	streaming := func(r *http.Request) auth.Access { return accessOfMethod(r.URL.Path) }
-	return e.tokens.Handler(streaming, withStreaming(pages, e.frontend))
-}
-
-// withSlashAfterPrefix redirects the bare prefix to the first page below it, unless that path has another meaning.
-func (e *Engine) withSlashAfterPrefix(next http.Handler) http.Handler {
-	prefix := strings.Trim(e.cfg.HTTPPrefix, "/")
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if prefix != "" && r.URL.Path == "/"+prefix {
-			if _, pattern := e.mux.Handler(r); pattern == "" {
-				target := url.URL{Path: "./" + path.Base(prefix) + "/", RawQuery: r.URL.RawQuery}
-				w.Header().Set("Location", target.String()) // relative, for a proxy that adds a further prefix
-				w.WriteHeader(http.StatusFound)
-				return
-			}
-		}
-		next.ServeHTTP(w, r)
-	})
 }

@@ -1,4 +1,4 @@
-package assembly
+package server
 
 import (
 	"net/http"
@@ -9,7 +9,7 @@ import (
 )
 
 func TestUsageNeedsTheTokenOfAllTenants(t *testing.T) {
-	r := httptest.NewRequest(http.MethodGet, usagePath+"?tenant=a", http.NoBody)
+	r := httptest.NewRequest(http.MethodGet, UsagePath+"?tenant=a", http.NoBody)
 	if id, access := tenantOfPath(r), accessOfPath(r); id != "*" || access != auth.Read {
 		t.Errorf("got access %q to tenant %q, want read to *", access, id)
 	}

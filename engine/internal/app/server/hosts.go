@@ -1,6 +1,7 @@
-package assembly
+package server
 
 import (
+	"log/slog"
 	"net"
 	"net/http"
 	"net/netip"
@@ -9,8 +10,6 @@ import (
 	"slices"
 	"strings"
 	"sync/atomic"
-
-	"github.com/ringctl/ringctl/engine/internal/app/config"
 )
 
 // hosts lists the names under which a listener responds. An entry that starts with "*." stands for all subdomains.
@@ -39,14 +38,12 @@ func (h hosts) serves(authority string) bool {
 	return err == nil || h.has(authority)
 }
 
-// checkHosts refuses the names that server.http_allowed_hosts lacks. Without that setting a foreign name may be that
+// CheckHosts refuses the names that server.http_allowed_hosts lacks. Without that setting a foreign name may be that
 // of a proxy, so a listener on loopback only logs the first one.
-func (e *Engine) checkHosts(next http.Handler) http.Handler {
-	allowed := e.cfg.Server.Hosts()
-	if addr, _ := e.http.Addr().(*net.TCPAddr); len(allowed) == 0 && !addr.IP.IsLoopback() {
+func CheckHosts(l net.Listener, allowed []string, announced string, log *slog.Logger, next http.Handler) http.Handler {
+	if addr, _ := l.Addr().(*net.TCPAddr); len(allowed) == 0 && !addr.IP.IsLoopback() {
 		return next
 	}
-	announced, _ := config.Announced(&e.cfg)
 	known := slices.Concat(ownHosts(), allowed, hosts{announced})
 	var logged atomic.Bool
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -56,16 +53,16 @@ func (e *Engine) checkHosts(next http.Handler) http.Handler {
 			http.Error(w, "unknown host in the request: add it to server.http_allowed_hosts", http.StatusMisdirectedRequest)
 			return
 		case !logged.Swap(true):
-			e.log.Warn("a request on loopback names a foreign host; it comes from a proxy, or from a web page that reads "+
+			log.Warn("a request on loopback names a foreign host; it comes from a proxy, or from a web page that reads "+
 				"traces by DNS rebinding; list the right names in server.http_allowed_hosts to refuse others", "host", r.Host)
 		}
 		next.ServeHTTP(w, r)
 	})
 }
 
-// checkOrigin refuses requests of foreign web pages, as the specification of MCP demands. An Origin that equals the
+// CheckOrigin refuses requests of foreign web pages, as the specification of MCP demands. An Origin that equals the
 // Host proves nothing, because that is so after DNS rebinding too.
-func checkOrigin(allowed hosts, next http.Handler) http.Handler {
+func CheckOrigin(allowed []string, next http.Handler) http.Handler {
 	known := slices.Concat(hosts{"localhost", "127.0.0.1", "[::1]"}, allowed)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		for _, origin := range r.Header.Values("Origin") {
@@ -74,6 +71,19 @@ func checkOrigin(allowed hosts, next http.Handler) http.Handler {
 				continue
 			}
 			http.Error(w, "foreign Origin: add its host to server.http_allowed_hosts", http.StatusForbidden)
+			return
+		}
+		next.ServeHTTP(w, r)
+	})
+}
+
+// localHost refuses requests for host names other than localhost and that of the machine. Otherwise a web page could
+// read the responses in the browser of an operator, by giving its own name the address of this process.
+func localHost(next http.Handler) http.Handler {
+	known := ownHosts()
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !known.serves(r.Host) {
+			http.Error(w, "unknown host in the request: use localhost or an IP address", http.StatusMisdirectedRequest)
 			return
 		}
 		next.ServeHTTP(w, r)

@@ -1,4 +1,4 @@
-package assembly
+package server
 
 import (
 	"log/slog"
@@ -33,15 +33,27 @@ func TestHostsAndOrigins(t *testing.T) {
 		{"*.a.example", "ba.example", "", 421, 0},
 	} {
 		var log strings.Builder
-		e := &Engine{http: l, log: slog.New(slog.NewTextHandler(&log, nil))}
-		e.cfg.Server.AllowedHosts = new(strings.Fields(c.allowed))
-		h := e.checkHosts(checkOrigin(e.cfg.Server.Hosts(), http.NotFoundHandler()))
+		allowed := strings.Fields(c.allowed)
+		logger := slog.New(slog.NewTextHandler(&log, nil))
+		h := CheckHosts(l, allowed, "", logger, CheckOrigin(allowed, http.NotFoundHandler()))
 		r, w := httptest.NewRequest(http.MethodGet, "http://"+c.host, nil), httptest.NewRecorder()
 		r.Header["Origin"] = strings.Fields(c.origin)
 		h.ServeHTTP(httptest.NewRecorder(), r)
 		h.ServeHTTP(w, r)
 		if w.Code != c.status || strings.Count(log.String(), "\n") != c.warnings {
 			t.Errorf("got the status %d and the log %q, want %+v", w.Code, &log, c)
+		}
+	}
+}
+
+func TestAdminListenerChecksTheHost(t *testing.T) {
+	h := localHost(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	for host, want := range map[string]int{"localhost:3201": 200, "LOCALHOST": 200, "127.0.0.1:3201": 200,
+		"[::1]:3201": 200, "10.0.0.1": 200, "rebound.example:3201": 421, "localhost.example": 421, "": 421} {
+		r, w := httptest.NewRequest(http.MethodGet, "/", http.NoBody), httptest.NewRecorder()
+		r.Host = host
+		if h.ServeHTTP(w, r); w.Code != want {
+			t.Errorf("%q: %d, want %d", host, w.Code, want)
 		}
 	}
 }

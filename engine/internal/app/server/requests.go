@@ -1,4 +1,4 @@
-package assembly
+package server
 
 import (
 	"net/http"
@@ -17,13 +17,16 @@ import (
 type requestMetrics struct{ duration *prometheus.HistogramVec }
 
 func newRequestMetrics(reg prometheus.Registerer) *requestMetrics {
-	m := &requestMetrics{metric.NewHistogramVec(prometheus.HistogramOpts{Name: "tempo_request_duration_seconds", Help: "Duration of HTTP requests.",
-		Buckets: []float64{.005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10, 25, 50, 100}}, []string{"method", "route", "status_code"})}
+	m := &requestMetrics{metric.NewHistogramVec(prometheus.HistogramOpts{Name: "tempo_request_duration_seconds",
+		Help:    "Duration of HTTP requests.",
+		Buckets: []float64{.005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10, 25, 50, 100}},
+		[]string{"method", "route", "status_code"})}
 	reg.MustRegister(m.duration)
 	return m
 }
 
-var knownMethods = []string{http.MethodGet, http.MethodHead, http.MethodPost, http.MethodPut, http.MethodDelete, http.MethodOptions}
+var knownMethods = []string{http.MethodGet, http.MethodHead, http.MethodPost, http.MethodPut,
+	http.MethodDelete, http.MethodOptions}
 
 var notInRoute = regexp.MustCompile(`[^a-z0-9]+`)
 

@@ -1,107 +1,144 @@
-package assembly
+// Package status describes a running process to ringctl and to people, and serves the requests that come with that.
+package status
 
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 	"net"
 	"net/http"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/ringctl/ringctl/engine/internal/app/buckets"
 	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/app/horizon"
+	"github.com/ringctl/ringctl/engine/internal/app/kafka"
+	"github.com/ringctl/ringctl/engine/internal/app/lifecycle"
+	"github.com/ringctl/ringctl/engine/internal/app/limits"
+	"github.com/ringctl/ringctl/engine/internal/app/ports"
+	"github.com/ringctl/ringctl/engine/internal/app/replicas"
+	"github.com/ringctl/ringctl/engine/internal/app/rings"
+	"github.com/ringctl/ringctl/engine/internal/app/risks"
+	"github.com/ringctl/ringctl/engine/internal/app/server"
+	"github.com/ringctl/ringctl/engine/internal/app/shutdown"
+	"github.com/ringctl/ringctl/engine/internal/app/witness"
 	"github.com/ringctl/ringctl/engine/internal/node/peer"
+	"github.com/ringctl/ringctl/engine/internal/read/frontend"
+	"github.com/ringctl/ringctl/engine/internal/replication/register"
+	"github.com/ringctl/ringctl/engine/internal/write/distributor"
 	"github.com/ringctl/ringctl/engine/internal/write/receiver"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
-	"github.com/ringctl/ringctl/internal/spans/tenant"
 )
 
-// witnessTimeout bounds the pings that ringctl requests. It waits for two seconds.
-const witnessTimeout = 1500 * time.Millisecond
+// Node has the parts of a process that its description covers.
+type Node struct {
+	Config   *config.Config
+	Process  *lifecycle.Process
+	Ports    *ports.Ports
+	Rings    *rings.Rings
+	Limits   *limits.Overrides
+	Storage  *buckets.Storage
+	Replicas replicas.Local
+	Uploads  *shutdown.UploadLog // of the ingester
+	Checks   *witness.Checks
+	Risks    *risks.Watcher
 
-// serveNode describes this process to ringctl on the HTTP and gossip ports. Only the gossip port grants leases, because
-// its callers may change the rings anyway.
-func (e *Engine) serveNode() {
+	// Each of these is nil if the process does not have it.
+	Register      *register.Register
+	NewPartitions *kafka.NewPartitions
+	Receiver      *receiver.Receiver
+	Distributor   *distributor.Distributor
+	Frontend      *frontend.Frontend
+}
+
+// callTimeout bounds the work that ringctl or another node requests in a call. ringctl waits for two seconds.
+const callTimeout = 1500 * time.Millisecond
+
+// Serve describes this process to ringctl on the HTTP and gossip ports. Only the gossip port grants leases, because its
+// callers may change the rings anyway.
+func (p *Node) Serve(routes *server.Router) {
 	var leases ringapi.LeaseTable
-	settings := e.publicSettings(&e.cfg)
-	e.mux.HandleFunc("GET "+ringapi.PathNode, func(w http.ResponseWriter, _ *http.Request) {
-		writeJSON(w, e.describeNode(settings, leases.List(time.Now())))
+	settings := p.publicSettings(p.Config)
+	routes.HandleFunc("GET "+ringapi.PathNode, func(w http.ResponseWriter, _ *http.Request) {
+		server.WriteJSON(w, p.describeNode(settings, leases.List(time.Now())))
 	})
-	if e.rings.cluster == nil {
+	if p.Rings.Cluster == nil {
 		return
 	}
-	e.rings.cluster.HandleCalls(func(request []byte) (any, error) {
+	p.Rings.Cluster.HandleCalls(func(request []byte) (any, error) {
 		granted, err := leases.Handle(request, time.Now())
 		var req ringapi.NodeRequest
 		if json.Unmarshal(request, &req) == nil && req.Flush {
-			for _, r := range e.replicas {
+			for _, r := range p.Replicas {
 				r.RequestFlush()
 			}
 		}
-		if req.Forget != nil && e.register != nil {
-			ctx, cancel := context.WithTimeout(context.Background(), witnessTimeout)
+		if req.Forget != nil && p.Register != nil {
+			ctx, cancel := context.WithTimeout(context.Background(), callTimeout)
 			defer cancel()
-			if err := e.register.Forget(ctx, *req.Forget); err != nil {
-				e.log.Warn("the bucket will learn later that disks were forgotten", "err", err)
+			if err := p.Register.Forget(ctx, *req.Forget); err != nil {
+				p.Process.Log.Warn("the bucket will learn later that disks were forgotten", "err", err)
 			}
 		}
-		n := e.describeNode(settings, granted)
+		n := p.describeNode(settings, granted)
 		if req.Blocks != nil {
-			n.UnknownBlocks = e.unknownBlocks(req.Blocks)
+			n.UnknownBlocks = p.unknownBlocks(req.Blocks)
 		}
-		if req.KafkaPartition != nil && e.pending != nil {
-			n.NothingToRead = e.pending.answer(*req.KafkaPartition)
+		if req.KafkaPartition != nil && p.NewPartitions != nil {
+			ctx, cancel := context.WithTimeout(context.Background(), callTimeout)
+			defer cancel()
+			n.NothingToRead = p.NewPartitions.Answer(ctx, *req.KafkaPartition)
 		}
 		if req.Ping != nil {
-			ctx, cancel := context.WithTimeout(context.Background(), witnessTimeout)
+			ctx, cancel := context.WithTimeout(context.Background(), callTimeout)
 			defer cancel()
-			n.Unreached = e.rings.cluster.Unreached(ctx, req.Ping.Addrs)
+			n.Unreached = p.Rings.Cluster.Unreached(ctx, req.Ping.Addrs)
 		}
 		return n, err
 	})
 }
 
-func (e *Engine) describeNode(settings string, leases []ringapi.Lease) ringapi.Node {
-	e.witnesses.refresh()
+func (p *Node) describeNode(settings string, leases []ringapi.Lease) ringapi.Node {
+	p.Checks.Refresh()
 	n := ringapi.Node{
-		Product: "tempod", Instances: []string{e.cfg.Instance.ID}, HTTPS: e.https,
-		Roles:    strings.Split(strings.ReplaceAll(e.cfg.Target, " ", ""), ","),
-		Settings: e.settingsInForce(settings), WritePaths: e.writePaths(), Leases: leases,
-		Ingesters: e.describeIngesters(), Phases: e.describePhases(), KeepsRecords: e.followsReplicas(),
-		Lookback: lookback(&e.cfg).Seconds(), BlockDelay: e.cfg.Storage.Trace.Poll.Seconds(),
+		Product: "tempod", Instances: []string{p.Config.Instance.ID}, HTTPS: p.Ports.HTTPS,
+		Roles:    strings.Split(strings.ReplaceAll(p.Config.Target, " ", ""), ","),
+		Settings: p.settingsInForce(settings), WritePaths: p.Limits.WritePaths(), Leases: leases,
+		Ingesters: p.describeIngesters(), Phases: p.describePhases(), KeepsRecords: p.followsReplicas(),
+		Lookback: horizon.Lookback(p.Config).Seconds(), BlockDelay: p.Config.Storage.Trace.Poll.Seconds(),
 	}
-	if err := e.ready.err(); err != nil {
+	if err := p.Process.Ready.Err(); err != nil {
 		n.NotReady = err.Error()
 	}
-	n.Progress = valueOf(&e.risks.progress)
-	if e.receiver != nil {
-		n.Arrivals = e.receiver.Arrivals()
-		if a, ok := e.receiver.Addr(receiver.OTLPHTTP).(*net.TCPAddr); ok {
+	n.Progress = p.Risks.Progress()
+	if p.Receiver != nil {
+		n.Arrivals = p.Receiver.Arrivals()
+		if a, ok := p.Receiver.Addr(receiver.OTLPHTTP).(*net.TCPAddr); ok {
 			n.OTLPPort = a.Port
 		}
 	}
-	n.CannotStore, n.Traffic, n.LostSpans = e.cannotStore(), e.failingTraffic(), e.lostSpans()
-	n.FillingDisks, n.Risks, n.Absent = e.fillingDisks(), e.currentRisks(time.Now()), e.absentReplicas()
-	n.OutdatedIn = e.ringsWithOutdatedSpans()
-	if e.distributor != nil {
-		n.Admission = e.distributor.Admission()
+	n.CannotStore, n.LostSpans = p.Replicas.CannotStore(), p.Replicas.LostSpans()
+	n.FillingDisks, n.Risks, n.Absent = p.Storage.FillingDisks(), p.Risks.Current(time.Now()), p.AbsentReplicas()
+	n.OutdatedIn = p.Replicas.RingsWithOutdatedSpans()
+	if p.Distributor != nil {
+		n.Traffic, n.Admission = p.Distributor.Failures(), p.Distributor.Admission()
 	}
-	if e.frontend != nil {
-		n.Queries = e.frontend.Failures()
+	if p.Frontend != nil {
+		n.Queries = p.Frontend.Failures()
 	}
-	e.describeChecks(&n)
+	p.Checks.Describe(&n, p.Distributor.WithChecks)
 	n.Now = time.Now().UTC()
-	if r := e.replicas[peer.RoleLiveStore]; r != nil {
+	if r := p.Replicas[peer.RoleLiveStore]; r != nil {
 		n.NotUploaded = r.Store().NotUploadedBytes()
 	}
-	for _, r := range e.replicas {
+	for _, r := range p.Replicas {
 		n.FlushRequested = r.FlushRequested()
 	}
 	// The ring of a process that exists for it alone counts as used.
 	idle := func(role peer.Role) bool {
-		r := e.replicas[role]
-		return r == nil || e.cfg.Has(config.TargetAll) && len(r.Store().Tenants()) == 0
+		r := p.Replicas[role]
+		return r == nil || (p.Config.Has(config.TargetAll) && len(r.Store().Tenants()) == 0)
 	}
 	if !slices.Contains(n.WritePaths, config.PathReplicated) && idle(peer.RoleIngester) {
 		n.Unused = append(n.Unused, config.RingIngester)
@@ -112,50 +149,16 @@ func (e *Engine) describeNode(settings string, leases []ringapi.Lease) ringapi.N
 	return n
 }
 
-// cannotStore returns why replicas of this process cannot store spans, by the name of their ring.
-func (e *Engine) cannotStore() map[string]string {
-	reasons := map[string]string{}
-	roles := map[string]peer.Role{config.RingIngester: peer.RoleIngester, config.RingLiveStore: peer.RoleLiveStore}
-	for name, role := range roles {
-		if r := e.replicas[role]; r != nil {
-			if err := r.Store().WriteError(); err != nil {
-				reasons[name] = err.Error()
-			}
-		}
-	}
-	return reasons
+// followsReplicas reports whether this process knows of the absent disks in all rings.
+func (p *Node) followsReplicas() bool {
+	v := p.Rings.ReplicaView()
+	return p.Register != nil && v.Ingesters != nil && v.LiveStores != nil
 }
 
-// failingTraffic returns the recent failures of the distributor; nil if there are none.
-func (e *Engine) failingTraffic() *ringapi.Traffic {
-	if e.distributor == nil {
+// AbsentReplicas returns the disks whose spans queries cannot read.
+func (p *Node) AbsentReplicas() []ringapi.Absence {
+	if p.Register == nil {
 		return nil
 	}
-	return e.distributor.Failures()
-}
-
-// writePaths returns the write paths of all tenants, sorted.
-func (e *Engine) writePaths() []string {
-	paths := []string{e.writePath(tenant.Wildcard)}
-	for _, id := range e.limits.ofOperator().Tenants() {
-		paths = append(paths, e.writePath(id))
-	}
-	slices.Sort(paths)
-	return slices.Compact(paths)
-}
-
-// publicSettings returns the part of the configuration that ringctl needs. The admin listener has the whole one.
-func (e *Engine) publicSettings(cfg *config.Config) string {
-	return fmt.Sprintf("%smultitenancy_enabled: %t\ntls:\n    nodes_authenticated: %t\n",
-		ringSettings(cfg), cfg.MultiTenant, len(e.openPorts()) == 0)
-}
-
-// currentSettings is publicSettings with the replication factor of this moment: by default, a single ingester stores
-// one copy.
-func (e *Engine) currentSettings() string {
-	cfg := e.cfg
-	if w := e.rings.instances[config.RingIngester]; w != nil {
-		cfg.Ingester.Lifecycler.Ring.ReplicationFactor = w.Ring().Config().ReplicationFactor
-	}
-	return e.publicSettings(&cfg)
+	return p.Register.Absent()
 }

@@ -1,4 +1,5 @@
-package assembly
+// Package virtual lets a test replace the network and the object storage of a process.
+package virtual
 
 import (
 	"context"
@@ -18,30 +19,30 @@ type Environment interface {
 
 type environmentKey struct{}
 
-// WithEnvironment returns a context with which [Open] and the commands on buckets use env instead of the real network
-// and the real buckets.
+// WithEnvironment returns a context with which a process and the commands on buckets use env instead of the real
+// network and the real buckets.
 func WithEnvironment(ctx context.Context, env Environment) context.Context {
 	return context.WithValue(ctx, environmentKey{}, env)
 }
 
-// environmentOf returns nil if the process runs in the real environment.
-func environmentOf(ctx context.Context) Environment {
+// EnvironmentOf returns nil if the process runs in the real environment.
+func EnvironmentOf(ctx context.Context) Environment {
 	env, _ := ctx.Value(environmentKey{}).(Environment)
 	return env
 }
 
-// bind opens a TCP port.
-func (e *Engine) bind(addr string) (net.Listener, error) {
-	if e.env != nil {
-		return e.env.Listen(context.Background(), addr)
+// Listen opens a TCP port in env, or in the real network if env is nil.
+func Listen(env Environment, addr string) (net.Listener, error) {
+	if env != nil {
+		return env.Listen(context.Background(), addr)
 	}
 	return net.Listen("tcp", addr)
 }
 
-// dialer returns nil for the real network, for which each client has settings of its own.
-func (e *Engine) dialer() func(ctx context.Context, addr string) (net.Conn, error) {
-	if e.env == nil {
+// Dialer returns nil for the real network, for which each client has settings of its own.
+func Dialer(env Environment) func(ctx context.Context, addr string) (net.Conn, error) {
+	if env == nil {
 		return nil
 	}
-	return e.env.Dial
+	return env.Dial
 }

@@ -1,4 +1,6 @@
-package assembly
+// Package workers lets a backend worker cooperate with the others: it divides the jobs by the ring, passes merges on,
+// and watches who else works on the bucket.
+package workers
 
 import (
 	"context"
@@ -9,39 +11,50 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/ringctl/ringctl/engine/internal/app/lifecycle"
+	"github.com/ringctl/ringctl/engine/internal/app/rings"
 	"github.com/ringctl/ringctl/engine/internal/node/membership"
-	"github.com/ringctl/ringctl/engine/internal/node/peer"
 	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
 	"github.com/ringctl/ringctl/engine/internal/upkeep/backendworker"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
-// workerTeam reaches the other members of the ring of backend workers.
-type workerTeam struct {
-	instance *membership.Instance
-	peers    *peer.Client
+// Team divides the jobs among the members of the ring of backend workers, and reaches the other members.
+type Team struct {
+	Instance *membership.Instance
+	Peers    Peers
+}
+
+// Peers calls other nodes.
+type Peers interface {
+	Merge(ctx context.Context, addr string, r *peerpb.MergeRequest) error
+}
+
+// Owns reports whether this process runs a job.
+func (t Team) Owns(hash uint32) bool {
+	return rings.TaskOwner(t.Instance.Ring(), hash, time.Now()) == t.Instance.ID()
 }
 
 // Others implements backendworker.Team.
-func (t workerTeam) Others() (addrs []string) {
-	r := t.instance.Ring()
+func (t Team) Others() (addrs []string) {
+	r := t.Instance.Ring()
 	if r == nil {
 		return nil
 	}
 	healthy, _ := r.AllHealthy(ring.WriteNoExtend, time.Now()) // an empty ring has no others
 	for _, i := range healthy.Instances {
-		if i.ID != t.instance.ID() {
+		if i.ID != t.Instance.ID() {
 			addrs = append(addrs, i.Addr)
 		}
 	}
 	return addrs
 }
 
-// Offer implements backendworker.Team. A worker of an earlier release does not know the call, and counts as occupied.
-func (t workerTeam) Offer(ctx context.Context, addr, tenantID string, inputs []block.ID) error {
-	err := t.peers.Merge(ctx, addr, &peerpb.MergeRequest{Tenant: tenantID, Inputs: inputs})
-	if code := status.Code(err); code == codes.ResourceExhausted || code == codes.Unimplemented {
+// Offer implements backendworker.Team.
+func (t Team) Offer(ctx context.Context, addr, tenantID string, inputs []block.ID) error {
+	err := t.Peers.Merge(ctx, addr, &peerpb.MergeRequest{Tenant: tenantID, Inputs: inputs})
+	if status.Code(err) == codes.ResourceExhausted {
 		return backendworker.ErrOccupied
 	}
 	return err
@@ -67,17 +80,14 @@ func (m merger) Merge(ctx context.Context, r *peerpb.MergeRequest) (*peerpb.Merg
 	return &peerpb.MergeResponse{}, err
 }
 
-// serveMerges lets the other workers offer merges, if this process is a backend worker. Call it after the service of
-// the gRPC server has been added, because services stop in reverse order.
-func (e *Engine) serveMerges(nodes grpc.ServiceRegistrar) {
-	if e.risks.worker == nil {
-		return
-	}
+// ServeMerges lets the other workers offer merges. Call it after the service of the gRPC server has been added, because
+// services stop in reverse order.
+func ServeMerges(worker *backendworker.Worker, nodes grpc.ServiceRegistrar, p *lifecycle.Process) {
 	stopping, stop := context.WithCancel(context.Background())
-	peerpb.RegisterMergerServer(nodes, merger{worker: e.risks.worker, stopping: stopping})
-	e.services = append(e.services, service{"offered merges", func(ctx context.Context) error {
+	peerpb.RegisterMergerServer(nodes, merger{worker: worker, stopping: stopping})
+	p.Add("offered merges", func(ctx context.Context) error {
 		<-ctx.Done()
 		stop()
 		return nil
-	}})
+	})
 }

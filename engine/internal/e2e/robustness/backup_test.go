@@ -10,6 +10,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/app/assembly"
 	"github.com/ringctl/ringctl/engine/internal/app/cli"
+	"github.com/ringctl/ringctl/engine/internal/app/virtual"
 )
 
 // The exit codes of tempod backup and tempod restore.
@@ -52,7 +53,7 @@ func (w *world) runTempod(n *node, args ...string) (code int, r report) {
 		dir = n.disk.dir
 	}
 	args = append(args, "--config.file", file, "--data.dir", dir, "-o", "json")
-	ctx := assembly.WithEnvironment(w.ctx, environment{w.outside, w.stores})
+	ctx := virtual.WithEnvironment(w.ctx, environment{w.outside, w.stores})
 	var stdout, stderr bytes.Buffer
 	w.blocking(func() { code = cli.Main(ctx, assembly.BuildInfo{}, args, &stdout, &stderr) })
 	if err := json.Unmarshal(stdout.Bytes(), &r); err != nil {

@@ -75,7 +75,7 @@ type host struct {
 
 func socketError(op string, err error) error { return &net.OpError{Op: op, Net: "tcp", Err: err} }
 
-// Listen implements assembly.Environment.
+// Listen implements virtual.Environment.
 func (h *host) Listen(_ context.Context, addr string) (net.Listener, error) {
 	at, err := netip.ParseAddrPort(addr)
 	if err != nil {
@@ -91,7 +91,7 @@ func (h *host) Listen(_ context.Context, addr string) (net.Listener, error) {
 	return l, nil
 }
 
-// Dial implements assembly.Environment.
+// Dial implements virtual.Environment.
 func (h *host) Dial(ctx context.Context, addr string) (net.Conn, error) {
 	to, err := netip.ParseAddrPort(addr)
 	if err != nil {

@@ -9,11 +9,12 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/app/assembly"
 	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/app/virtual"
 	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
-// environment implements [assembly.Environment].
+// environment implements [virtual.Environment].
 type environment struct {
 	*host
 	stores map[string]*store // by the name of the bucket
@@ -43,7 +44,7 @@ func (w *world) launch(n *node) {
 	w.network.change(func() { delete(w.network.dark, n.ip) })
 
 	p := &process{host: &host{network: w.network, ip: n.ip}, ended: make(chan struct{})}
-	ctx, terminate := context.WithCancel(assembly.WithEnvironment(w.ctx, environment{p.host, w.stores}))
+	ctx, terminate := context.WithCancel(virtual.WithEnvironment(w.ctx, environment{p.host, w.stores}))
 	p.terminate = terminate
 	n.process, n.factor, n.backAt = p, w.factor, time.Now()
 	w.setCondition(n, running)

@@ -1,0 +1,125 @@
+package assembly
+
+import (
+	"context"
+	"net"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/app/horizon"
+	"github.com/ringctl/ringctl/engine/internal/app/rings"
+	"github.com/ringctl/ringctl/engine/internal/app/shutdown"
+	"github.com/ringctl/ringctl/engine/internal/app/virtual"
+	"github.com/ringctl/ringctl/engine/internal/node/peer"
+	"github.com/ringctl/ringctl/engine/internal/replication/register"
+	"github.com/ringctl/ringctl/internal/cluster/traffic"
+)
+
+// openShutdown prepares the shutdown, to which the replicas add their handovers.
+func (e *Engine) openShutdown(ctx context.Context) error {
+	c := shutdown.Config{Instance: e.cfg.Instance.ID, Delay: e.cfg.ShutdownWait, HandoverTimeout: e.cfg.HandoverTimeout}
+	e.shutdown = shutdown.New(ctx, c, e.life)
+	return nil
+}
+
+// readIdentity tells gossip which bucket this process has.
+func (e *Engine) readIdentity(ctx context.Context) error {
+	if c := e.cfg; c.Clustered() && rings.Gossips(c) && !c.Memberlist.ClusterLabelVerificationDisabled {
+		c.Memberlist.Identity = e.storage.Identity(ctx)
+	}
+	return nil
+}
+
+// openCluster makes the process a node: it opens gossip and the client for calls to other nodes.
+func (e *Engine) openCluster() (err error) {
+	c, members := e.cfg, &e.cfg.Memberlist
+	if len(members.JoinMembers) > 0 {
+		file := filepath.Join(c.Storage.Trace.WAL.Path, "gossip-members")
+		members.Memory = rings.NewMemory(file, e.storage.RecordedAddresses, e.log)
+	}
+	meter := traffic.NewMeter(c.Instance.Zone, e.life.Metrics)
+	members.Instance, members.HTTPPort = c.Instance.ID, uint16(e.ports.HTTP.Addr().(*net.TCPAddr).Port)
+	members.Network, members.Meter = e.env, meter
+	e.rings, err = rings.Open(c, e.ports.GRPC.Addr().(*net.TCPAddr).Port, e.ports.TLS, e.life)
+	if err != nil {
+		return err
+	}
+	calls := peer.Config{
+		Instance: c.Instance.ID, TLS: e.ports.NodeTLS.Dialing, Dial: virtual.Dialer(e.env),
+		Compression: e.callCompression(), Meter: meter, Memory: e.memory.queries,
+	}
+	if l := c.Server.GRPCTLS; l != nil && l.ComponentNames != "" {
+		calls.QuerierTLS = e.ports.NodeTLS.DialingQueriers
+	}
+	if e.rings.Cluster != nil && rings.OnlyGossips(c) {
+		calls.Cluster = e.rings.Cluster
+	}
+	e.peers = peer.NewClient(calls)
+	e.life.OnClose(e.peers.Stop)
+	e.life.Add("idle connections", e.closeIdle)
+	return nil
+}
+
+// callCompression returns the compression of this process's calls to other nodes.
+func (e *Engine) callCompression() peer.Compression {
+	c := e.cfg.Server.GRPCCompression
+	return peer.Compression{
+		PlainIngesters: config.IsUncompressed(c.Ingester), PlainLiveStores: config.IsUncompressed(c.LiveStore),
+		PlainGenerators: config.IsUncompressed(c.Generator), PlainQueriers: config.IsUncompressed(c.Querier),
+		Memory: e.memory.shares.Dictionaries,
+	}
+}
+
+// idleFor closes connections to other nodes after this time without calls.
+const idleFor = 10 * time.Minute
+
+func (e *Engine) closeIdle(ctx context.Context) error {
+	tick := time.NewTicker(idleFor / 2)
+	defer tick.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return nil
+		case now := <-tick.C:
+			if err := e.peers.CloseIdle(now.Add(-idleFor)); err != nil {
+				e.log.Warn("closing idle connections failed", "err", err)
+			}
+		}
+	}
+}
+
+// openRegister follows the records of the replicas' disks. A process that is no part of a cluster needs none,
+// because no other disk can return to it. It has a register only for what Kafka may delete.
+func (e *Engine) openRegister() error {
+	c := e.cfg
+	needs := []string{config.TargetIngester, config.TargetLiveStore, config.TargetBuilder, config.TargetQuerier,
+		config.TargetFrontend, config.TargetDistributor}
+	if (!c.Clustered() && !c.UsesKafka()) || !slices.ContainsFunc(needs, c.Has) {
+		return nil
+	}
+	rc := register.Config{
+		Bucket: e.storage.Bucket, File: filepath.Join(c.Storage.Trace.WAL.Path, "replicas.json"), View: e.rings.ReplicaView,
+		Visible: horizon.VisibleAfter(e.cfg),
+	}
+	if c.Has(config.TargetQuerier) {
+		rc.Poll = c.Storage.Trace.Poll
+	}
+	if e.spans != nil {
+		rc.Built = e.builtAt
+	}
+	e.register = register.Open(rc, e.log.With("part", "register"))
+	e.life.Add("records of replicas", e.register.Run)
+	return nil
+}
+
+// builtAt returns when the block-builders had read all records of a partition, or the zero time.
+func (e *Engine) builtAt(ctx context.Context, partition int32) time.Time {
+	all, _ := e.spans.Status(ctx) // the register asks again
+	s, ok := all[partition]
+	if !ok || s.Next() < s.End || len(s.Built) == 0 {
+		return time.Time{}
+	}
+	return time.Unix(s.Built[len(s.Built)-1].Unix, 0).UTC()
+}

@@ -1,0 +1,16 @@
+package preflight
+
+import (
+	"log/slog"
+
+	"github.com/ringctl/ringctl/engine/internal/app/config"
+)
+
+// WarnExcludedZones tells where the setting takes effect, in a process that only reads the ring.
+func WarnExcludedZones(cfg *config.Config, log *slog.Logger) {
+	zones := config.ExcludedZones(cfg)
+	if len(zones) > 0 && !cfg.Has(config.TargetIngester) && cfg.Has(config.TargetDistributor) {
+		log.Warn("excluded_zones takes effect when the ingesters of these zones run with it; see: ringctl doctor",
+			"zones", zones)
+	}
+}
