@@ -47,11 +47,15 @@ image-ringctl: ## build the image of the guard as build/ringctl-image.tar
 demo: build ## start a local cluster with traffic and open the dashboard
 	$(BIN)/ringctl demo
 
+# These packages test no single component, but whole clusters, the charts and the benchmarks. Compiling, linking and
+# running them takes a fifth of the time, so only test-long does.
+ONLY_LONG := /ringctl/(bench|deploy|engine/internal/(e2e|bench))/
+
 # Many tests wait for processes, so more of them run at once than there are processors.
 test: build ## test every component and one real cluster, with few seeds and without long scenarios; needs only Go
-	$(GO_TEST) -p $(JOBS) -parallel $(JOBS) ./...
+	$(GO_TEST) -p $(JOBS) -parallel $(JOBS) $$($(GO) list ./... | grep -vE '$(ONLY_LONG)')
 
-test-long: build ## run these tests in full, as CI does
+test-long: build ## run all tests in full, as CI does
 	RINGCTL_TEST_LONG=1 $(GO_TEST) -p $$(($(JOBS) - 1)) ./...
 
 race: ## run all tests with the race detector
@@ -72,7 +76,7 @@ layers: ## check imports between packages
 lint: ## run golangci-lint, and check new lines and the wording of comments, messages and docs
 	golangci-lint run ./...
 	$(GO) run -C .ci/check . lines $(CURDIR) $(LINES_SINCE)
-	$(GO) test -run TestLanguage ./docs
+	RINGCTL_TEST_LONG=1 $(GO) test -run TestLanguage ./docs
 
 check: lint layers race ## run everything a change must pass
 

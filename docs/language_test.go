@@ -10,6 +10,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 // wording pairs words to avoid with their replacement.
@@ -99,6 +101,7 @@ func checkWords(t *testing.T, where, text string) {
 // TestLanguage rejects banned wording in comments, string literals and
 // documents. CONTRIBUTING.md explains the style.
 func TestLanguage(t *testing.T) {
+	testsize.OnlyLong(t)
 	for path, text := range documents(t) {
 		checkParaphrases(t, path, text)
 		for i, line := range strings.Split(text, "\n") {

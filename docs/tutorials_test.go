@@ -235,6 +235,7 @@ func TestTutorialOfTheDemo(t *testing.T) {
 // TestRecipeOfBackups is the page that also runs in the quick size. The merges on the page find nothing missing, so the
 // test repeats them after a loss.
 func TestRecipeOfBackups(t *testing.T) {
+	testsize.OnlyLong(t)
 	t.Parallel()
 	all := stepsOf(t, documents(t), "recipes/backup.md")
 	for _, flags := range []string{"", " --tenant single-tenant"} {

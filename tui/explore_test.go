@@ -13,6 +13,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 	"github.com/ringctl/ringctl/internal/tracing/explore/exploretest"
 	"github.com/ringctl/ringctl/internal/tracing/traceclient"
 	"github.com/ringctl/ringctl/internal/tracing/tracetree/treetest"
@@ -96,6 +97,7 @@ func TestStepsToTheCause(t *testing.T) {
 }
 
 func TestGoldenWayToTheCause(t *testing.T) {
+	testsize.OnlyLong(t)
 	for _, theme := range []string{"dark", "mono"} {
 		d := exploring(t, theme, "shop")
 		for _, screen := range []struct{ name, keys string }{
@@ -114,6 +116,7 @@ func TestGoldenWayToTheCause(t *testing.T) {
 }
 
 func TestCompletionInsideAQuery(t *testing.T) {
+	testsize.OnlyLong(t)
 	d := exploring(t, "mono", "shop")
 	d.step(strings.Fields(`8 / { } left n a m e = " c a r tab`)...)
 	if got, want := d.prompt.query.Value(), `{name="GET /cart"}`; got != want {
@@ -142,6 +145,7 @@ func TestFollowing(t *testing.T) {
 
 // TestExploringAnyKeys presses random keys on hostile text. Nothing may control the terminal or leave the window.
 func TestExploringAnyKeys(t *testing.T) {
+	testsize.OnlyLong(t)
 	d, r := exploring(t, "mono", "odd"), rand.New(rand.NewPCG(1, 1))
 	d.step("8", "enter")
 	d.expect(t, `Operations of \x1b[2J`)

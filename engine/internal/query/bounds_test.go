@@ -12,6 +12,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/query/metrics"
 	"github.com/ringctl/ringctl/engine/internal/query/querytest"
 	"github.com/ringctl/ringctl/engine/internal/support/budget"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 func bounds(all, one int64, tenants map[string]int64) budget.Bounds {
@@ -21,6 +22,7 @@ func bounds(all, one int64, tenants map[string]int64) budget.Bounds {
 
 // A tenant that uses all of its memory does not affect others.
 func TestTenantsDoNotAffectEachOther(t *testing.T) {
+	testsize.OnlyLong(t)
 	b := bounds(100, 40, map[string]int64{"loud": 50, "calm": 50})
 	_, first := b.Begin(t.Context(), "loud")
 	_, second := b.Begin(t.Context(), "loud")

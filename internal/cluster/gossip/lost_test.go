@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/internal/support/clock"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 func pass(t *testing.T, d time.Duration) {
@@ -68,6 +69,7 @@ func (h countedHost) Dial(ctx context.Context, addr string) (net.Conn, error) {
 // Three nodes stay, and something happens to a fourth. The test counts the connections to its address in ten minutes,
 // from a time at which memberlist has stopped sending to it.
 func TestWhichLostMembersAreSought(t *testing.T) {
+	testsize.OnlyLong(t)
 	const span = 10 * time.Minute
 	successor := func(name, addr, storage string) func(*testing.T, *lan, *running) {
 		return func(t *testing.T, nw *lan, n *running) {

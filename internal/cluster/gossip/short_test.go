@@ -11,6 +11,7 @@ import (
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
 	"github.com/ringctl/ringctl/internal/cluster/kv/gossipkv"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 // beat lets each node renew its entry of a ring every 5 s for a minute, and returns the bytes that they have received.
@@ -87,6 +88,7 @@ func TestHeartbeatsAreShortWhileAllMembersReadThat(t *testing.T) {
 }
 
 func TestWatchersOfALargeClusterSeeFreshHeartbeats(t *testing.T) {
+	testsize.OnlyLong(t)
 	synctest.Test(t, func(t *testing.T) {
 		lan, nodes := gossip.NewLAN(t), make([]*gossip.Cluster, 26)
 		for n := range nodes {

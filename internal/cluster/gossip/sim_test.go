@@ -381,6 +381,7 @@ func randomFaults(t *testing.T, rng *rand.Rand) {
 // TestManyMembers starts a hundred nodes at once. They must find each other, and a change must reach all of them
 // within seconds.
 func TestManyMembers(t *testing.T) {
+	testsize.OnlyLong(t)
 	if testing.Short() {
 		t.Skip("takes a few seconds")
 	}

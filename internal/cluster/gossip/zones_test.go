@@ -8,6 +8,7 @@ import (
 
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
 	"github.com/ringctl/ringctl/internal/cluster/kv/gossipkv"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 // oldestHeartbeat returns the age of the oldest heartbeat that any of the nodes has of the first ones.
@@ -22,6 +23,7 @@ func oldestHeartbeat(nodes []*gossip.Cluster, instances int) (oldest time.Durati
 }
 
 func TestHeartbeatsSeldomCrossZonesAndStayFresh(t *testing.T) {
+	testsize.OnlyLong(t)
 	for name, zoneOf := range map[string]func(n int) string{
 		"three zones":          func(n int) string { return string(rune('a' + n%3)) },
 		"a zone with one node": func(n int) string { return string(rune('a' + min(n, 1+n%2))) },

@@ -320,6 +320,7 @@ func newWorld(way *way, pods string, faults int) *world {
 var moreFaults = flag.Int("faults", 0, "further faults in each history of a small cluster")
 
 func TestEveryInterruptionOfSmallClusters(t *testing.T) {
+	testsize.OnlyLong(t)
 	testsize.NotShort(t)
 	for n, way := range ways {
 		for pods, faults := range map[string]int{"o": 1, "s": 1, "l": 1, "or": 0, "ss": 0, "xr": 0} {

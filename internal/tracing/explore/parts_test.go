@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 	"github.com/ringctl/ringctl/internal/tracing/explore"
 	"github.com/ringctl/ringctl/internal/tracing/explore/exploretest"
 )
@@ -14,6 +15,7 @@ import (
 // TestLongRangeIsComparedInParts hides an incident of ten minutes in twelve hours. Its customer is rare at other times,
 // so compare() lists them in one part and leaves them out in the others.
 func TestLongRangeIsComparedInParts(t *testing.T) {
+	testsize.OnlyLong(t)
 	const customer, step = "span.customer.id", 10 * time.Minute
 	server, start := exploretest.Start(t), time.Now().Add(-14*time.Hour).Truncate(time.Hour)
 	whole, incident := explore.Range{Start: start, End: start.Add(12 * time.Hour)}, start.Add(32*step)

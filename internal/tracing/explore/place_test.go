@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/internal/spans/trace"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 	"github.com/ringctl/ringctl/internal/tracing/explore"
 	"github.com/ringctl/ringctl/internal/tracing/explore/exploretest"
 	"github.com/ringctl/ringctl/internal/tracing/tracetree/treetest"
@@ -29,6 +30,7 @@ func (d damagedAPI) ReadOTLP(ctx context.Context, id trace.ID, params url.Values
 
 // TestEnvironmentsAndNamesWithIDs has one service in two environments, of which staging gets slow.
 func TestEnvironmentsAndNamesWithIDs(t *testing.T) {
+	testsize.OnlyLong(t)
 	const staging = `staging "2"`
 	server, ctx, now := exploretest.Start(t), t.Context(), time.Now()
 	end := now.Add(-time.Minute).Truncate(time.Minute)

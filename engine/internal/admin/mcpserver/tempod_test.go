@@ -11,6 +11,7 @@ import (
 
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 	"github.com/ringctl/ringctl/internal/tracing/explore/exploretest"
 	"github.com/ringctl/ringctl/internal/tracing/tracetree/treetest"
 )
@@ -25,6 +26,7 @@ func (tenant asTenant) RoundTrip(r *http.Request) (*http.Response, error) {
 
 // TestOnTempod calls every tool with the official client, on data whose results exceed the limit.
 func TestOnTempod(t *testing.T) {
+	testsize.OnlyLong(t)
 	server := exploretest.Start(t, "query_frontend: {mcp_server: {enabled: true}}")
 	start := treetest.Start.Add(-time.Minute)
 	otlp, _, _ := exploretest.Traffic{Start: start, Length: time.Minute, Requests: 2000,

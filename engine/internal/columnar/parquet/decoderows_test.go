@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/parquet-go/parquet-go/format"
+
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 // formatValues formats decoded values as "row value". Without rows, rows are
@@ -37,7 +39,7 @@ func formatValues(v *Values, first, from, to int) (out []string) {
 // TestDecodeRows checks that decoding some rows of a page equals those rows of the
 // whole page.
 func TestDecodeRows(t *testing.T) {
-	for seed := range uint64(4) {
+	for seed := range testsize.Of(uint64(4)) {
 		rng := rand.New(rand.NewPCG(seed, 2))
 		n := PageValues + rng.IntN(12000)
 		first := column{leaf: Leaf{Name: "first", Kind: Int64}}

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/parquet-go/parquet-go"
+
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 // column is the reference implementation of a chunk: one optional value per row.
@@ -188,7 +190,7 @@ func flat(v *Values, dict *Dict, ints []int64) (outInts []int64, strs []string) 
 
 // TestRoundTrip checks that this package and parquet-go read what was written.
 func TestRoundTrip(t *testing.T) {
-	for seed := range uint64(6) {
+	for seed := range testsize.Pick[uint64](2, 6) {
 		rng := rand.New(rand.NewPCG(seed, 1))
 		n := 1 + rng.IntN(20000)
 		if seed == 0 {

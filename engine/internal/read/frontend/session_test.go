@@ -14,6 +14,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/engine/internal/query/metrics"
 	"github.com/ringctl/ringctl/engine/internal/support/budget"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 func TestOutstandingRequestsAreLimited(t *testing.T) {
@@ -56,6 +57,7 @@ func manySeries(n int) *metrics.Result {
 }
 
 func TestLargeResponsesFail(t *testing.T) {
+	testsize.OnlyLong(t)
 	all := budget.New(1<<20, "querier.max_bytes")
 	for _, tt := range []struct {
 		path   string

@@ -181,6 +181,7 @@ func (c *uploading) count(r *Replica, text string) (int, bool) {
 // Counts are exact whichever blocks a replica leaves out: with missed and repeated exports, merges of any blocks, own
 // blocks that expire, and tokens that move.
 func TestOwnBlocksCountLikeTheListedOnes(t *testing.T) {
+	testsize.OnlyLong(t)
 	spared := 0.0
 	for seed := range uint64(testsize.Pick(3, 30)) {
 		synctest.Test(t, func(t *testing.T) {

@@ -14,6 +14,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/storage/recent"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/spans/trace"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 // movingRing is three replicas with one copy of each span. They exchange spans only in [movingRing.exchange].
@@ -110,6 +111,7 @@ func (m *movingRing) owner(id trace.ID) *Replica {
 
 // TestShardsFollowMovedTokens moves tokens at random. That also changes shards of replicas that gain no key of the whole ring.
 func TestShardsFollowMovedTokens(t *testing.T) {
+	testsize.OnlyLong(t)
 	m, rng, id := newMovingRing(t, 1), rand.New(rand.NewPCG(1, 1)), trace.ID{1}
 	for step := range 30 {
 		if err := m.owner(id).Push(t.Context(), "t", export(trace.ID{2, byte(step)}, 1), time.Now(), nil); err != nil {

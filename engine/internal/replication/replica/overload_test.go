@@ -6,6 +6,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 // After an outage of the network all pairs must compare themselves. If these calls overload what the replicas share,
@@ -37,6 +39,7 @@ func TestAnOverloadEnds(t *testing.T) {
 
 // After the restart of a zone, more than half of all pairs must compare themselves, and every count needs that too.
 func TestCountsDoNotKeepAnOverloadAlive(t *testing.T) {
+	testsize.OnlyLong(t)
 	const size = 60
 	withFleet(t, size, func(f *fleet) {
 		f.setBottleneck(2500 * time.Microsecond)

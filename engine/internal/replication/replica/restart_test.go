@@ -22,6 +22,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/storage/recent"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/spans/trace"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 // restarting is six replicas with real stores, a0 to c1, in the zones a to c. It runs in virtual time.
@@ -272,6 +273,7 @@ func (c *restarting) Sums(ctx context.Context, id string, r *peerpb.SumsRequest)
 
 // Each restart takes three seconds. The cluster has 40 times as many earlier spans in the second run as in the first.
 func TestTheWorkOfARestartDoesNotGrowWithTheRecentData(t *testing.T) {
+	testsize.OnlyLong(t)
 	const seconds = 3
 	leave := func(c *restarting, id string) {
 		c.publish(func(all map[string]ring.Instance) {

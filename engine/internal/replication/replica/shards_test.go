@@ -6,10 +6,12 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/internal/spans/trace"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 // The shard grows from one replica to both. The former owner and a distributor learn of that later than the new one.
 func TestNewOwnersOfAShardCountEarlierSpans(t *testing.T) {
+	testsize.OnlyLong(t)
 	for _, size := range []int64{2, 0} {
 		peers, sizes := open(t, 1, "a", "b"), map[*Replica]*atomic.Int64{}
 		for _, r := range peers {

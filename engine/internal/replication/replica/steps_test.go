@@ -11,6 +11,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/spans/trace"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 // setShard gives a replica another version of the overrides.
@@ -69,6 +70,7 @@ func confirmInSteps(t *testing.T, r *Replica, between func()) error {
 
 // Each change makes one replica the owner of all tokens. It is put before each step of a confirmation in turn.
 func TestAChangeBetweenAnyTwoStepsOfAConfirmation(t *testing.T) {
+	testsize.OnlyLong(t)
 	const spans = 20
 	for name, change := range map[string]func(*movingRing, *Replica){
 		"the shard shrinks": func(_ *movingRing, r *Replica) { setShard(r, 1) },

@@ -150,6 +150,7 @@ func TestTheStoreShrinksWhileMemoryIsScarce(t *testing.T) {
 }
 
 func TestHeadsThatQueriesHoldCountWhileMemoryIsScarce(t *testing.T) {
+	testsize.OnlyLong(t)
 	const capacity = 8 * smallCut
 	scarce, spans, now := false, newGen(1), time.Now()
 	s := small(t, Config{

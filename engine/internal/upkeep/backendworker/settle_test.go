@@ -269,6 +269,7 @@ func TestLateSpanRewritesNoSettledBlock(t *testing.T) {
 }
 
 func TestIndexOfEarlierReleaseUnsettlesNothing(t *testing.T) {
+	testsize.OnlyLong(t)
 	s := newSettled(t)
 	blocks := s.stored()
 	for _, m := range blocks {

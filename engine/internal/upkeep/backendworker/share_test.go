@@ -105,6 +105,7 @@ func (s *simulation) mergeAll(t *team) (minutes int) {
 }
 
 func TestIdleWorkersShareTheMergesOfOneWindow(t *testing.T) {
+	testsize.OnlyLong(t)
 	for workers, want := range map[int]int{1: 6, 2: 3, 3: 2} {
 		synctest.Test(t, func(t *testing.T) {
 			s := newSimulation(t, 18)
@@ -119,6 +120,7 @@ func TestIdleWorkersShareTheMergesOfOneWindow(t *testing.T) {
 }
 
 func TestEverySpanStaysOnceWhateverHappensToOffers(t *testing.T) {
+	testsize.OnlyLong(t)
 	errBroken := errors.New("the connection broke")
 	for seed := range uint64(testsize.Pick(4, 30)) {
 		synctest.Test(t, func(t *testing.T) {

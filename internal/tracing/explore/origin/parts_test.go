@@ -180,6 +180,7 @@ func TestWorkerIsOnlySilentWithoutWork(t *testing.T) {
 }
 
 func TestFaultThatBeganEarlyIsNotUsual(t *testing.T) {
+	testsize.OnlyLong(t)
 	testsize.NotShort(t)
 	for _, kind := range []Kind{Work, Errors} {
 		s := newSystem(3)

@@ -57,6 +57,7 @@ func quietHour(seed uint64, extra func(second float64) float64) memory {
 
 // TestQuietHours allows an alarm in one hour of a hundred. Run it with -hours 1000 after a change of a threshold.
 func TestQuietHours(t *testing.T) {
+	testsize.OnlyLong(t)
 	testsize.NotShort(t)
 	var count atomic.Uint64
 	t.Run("seed", func(t *testing.T) {
