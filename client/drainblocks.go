@@ -26,7 +26,8 @@ type drainID struct {
 func (j *drainJudge) judgeBlocks(ctx context.Context, req DrainRequest, s *DrainStatus, v *model.Snapshot) {
 	proofs, waiting := j.checkOwners(ctx, req, s, v)
 	for _, a := range v.Probes().AwayDisks() {
-		if a.Ring == ringapi.HeldByLiveStores && a.Partition == s.Partition && a.Needed && !a.InKafka && s.builders && !req.Force {
+		if a.Ring == ringapi.HeldByLiveStores && a.Partition == s.Partition && a.Needed && !a.InKafka && s.builders &&
+			!req.Force {
 			waiting = append(waiting, fmt.Sprintf("%s is down with spans that queries find in no block", a.Name))
 		}
 	}

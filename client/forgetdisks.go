@@ -44,7 +44,8 @@ func (r *planViews) addDisks(p *Plan, absent []ringapi.Absence) {
 	disks := r.disksOfSteps(p, away)
 	for _, a := range absent {
 		disks = append(disks, a)
-		s := Step{ID: a.Name, Before: "absent, with spans " + ringapi.HolderExtent(a.Holder), After: "forgotten", Written: r.Now}
+		s := Step{ID: a.Name, Before: "absent, with spans " + ringapi.HolderExtent(a.Holder), After: "forgotten",
+			Written: r.Now}
 		s.Action, s.Ring, s.Key = Forget, a.Ring, "disk "+a.Disk
 		s.ofDisk, s.done = true, func(*model.Snapshot) (string, bool) { return "", true }
 		p.Steps = append(p.Steps, s)
@@ -125,11 +126,13 @@ func (p *Plan) checkSpans(disks, away []ringapi.Absence) {
 		case a.InKafka:
 			check.Text = "Kafka has all its spans"
 		case a.Ring == ringapi.HeldByKafka:
-			check.Level, check.Text = Refuse, "Kafka has deleted spans "+ringapi.HolderExtent(a.Holder)+"; use --force to accept that"
+			check.Level = Refuse
+			check.Text = "Kafka has deleted spans " + ringapi.HolderExtent(a.Holder) + "; use --force to accept that"
 			p.disks.AcceptLoss = true
 		case slices.ContainsFunc(lost, isThis):
 			check.Level, check.Text = Refuse, fmt.Sprintf("it may have the last copy of spans %s; these would be lost. "+
-				"Start it with its disk, or use --force to give them up", ringapi.HolderExtent(ringapi.HolderQuorum(&a.Holder, gone)...))
+				"Start it with its disk, or use --force to give them up", ringapi.HolderExtent(ringapi.HolderQuorum(&a.Holder,
+				gone)...))
 			p.disks.AcceptLoss = true
 		case partners != nil:
 			check.Level, check.Text = Warn, fmt.Sprintf("queries need %s, which may have the last copy of spans %s",

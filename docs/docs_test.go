@@ -76,7 +76,8 @@ func TestAnchorsLeadToHeadings(t *testing.T) {
 	}
 }
 
-// isFunction reports whether a function or type such as internal/cluster/ring.Merge or internal/cluster/ring.Ring.Get exists.
+// isFunction reports whether a function or type such as internal/cluster/ring.Merge or internal/cluster/ring.Ring.Get
+// exists.
 func isFunction(name string) bool {
 	dir, base := filepath.Split(name)
 	pkg, function, _ := strings.Cut(base, ".")

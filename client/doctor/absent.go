@@ -21,7 +21,8 @@ func replicasAbsent(p *diagnosis, r Rule) {
 		f.Action = "Start them with their disks. If the disks are gone for good, forget them, which gives up the spans."
 		f.Fix = model.Command("forget", ringapi.AbsentNames(needed), "--everywhere")
 	}
-	if len(needed) > 0 && !slices.ContainsFunc(needed, func(a ringapi.Absence) bool { return a.Ring != ringapi.HeldByKafka }) {
+	if len(needed) > 0 &&
+		!slices.ContainsFunc(needed, func(a ringapi.Absence) bool { return a.Ring != ringapi.HeldByKafka }) {
 		f.Action = "Kafka has deleted these spans before they were in a block. Raise the retention of the topic, and " +
 			"accept the loss."
 	}

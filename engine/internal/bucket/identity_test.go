@@ -38,7 +38,8 @@ func TestEveryPublishedIDIsListed(t *testing.T) {
 			t.Errorf("got the list %v and %v, want the ID %s in it", listed, err, id)
 		}
 	}
-	if later, err := bucket.EnsureClusterID(t.Context(), b, time.Unix(200, 0)); err != nil || !slices.Equal(later, listed) {
+	if later, err := bucket.EnsureClusterID(t.Context(), b, time.Unix(200, 0)); err != nil ||
+		!slices.Equal(later, listed) {
 		t.Errorf("a later start got %v and %v, want %v", later, err, listed)
 	}
 }

@@ -12,7 +12,8 @@ import (
 // This file tells spans apart when a faulty sender has given one ID to many of a trace.
 //
 // The stored [trace.Content] has 32 bits. That is enough for a few spans with one ID, but the chance of a collision
-// grows with the number of pairs: among 75,000 it is one half. Their starts usually differ, so a [NamesakeKey] separates them.
+// grows with the number of pairs: among 75,000 it is one half. Their starts usually differ, so a [NamesakeKey]
+// separates them.
 // A trace that is still [Crowded] is compared by [ContentNumbers], which come from its whole spans.
 
 // FewNamesakes is the most spans with one ID that are compared by their stored hashes. It is well above the copies that
@@ -25,8 +26,8 @@ const keySpread = 0x9E3779B97F4A7C15
 // NamesakeKey combines the ID and the start of a span, in both of which its copies agree.
 func NamesakeKey(id uint64, start int64) uint64 { return id + uint64(start)*keySpread }
 
-// Crowded reports whether more than [FewNamesakes] of the n spans of a trace have one ID or [NamesakeKey]. It counts by a hash, so
-// in rare cases it is true although they differ, which only costs time.
+// Crowded reports whether more than [FewNamesakes] of the n spans of a trace have one ID or [NamesakeKey]. It counts by
+// a hash, so in rare cases it is true although they differ, which only costs time.
 func Crowded(n int, id func(i int) uint64) bool {
 	if n <= FewNamesakes {
 		return false

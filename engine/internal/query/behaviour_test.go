@@ -141,10 +141,12 @@ func TestPartialAnswers(t *testing.T) {
 	otlp := scriptSpans(t)
 	src := []columnar.Source{memory(t, otlp[0]), faulty{memory(t, otlp[1])}}
 	res := find(t, src, search.Request{Query: "{ kind = server }"})
-	if traceIDs(res) != "1" || len(res.Partial) != 1 || !strings.Contains(res.Partial[0].Text, "block 7: ") || !strings.Contains(res.Partial[0].Text, "disk on fire") {
+	if traceIDs(res) != "1" || len(res.Partial) != 1 || !strings.Contains(res.Partial[0].Text, "block 7: ") ||
+		!strings.Contains(res.Partial[0].Text, "disk on fire") {
 		t.Errorf("search: %s, %q", traceIDs(res), res.Partial)
 	}
-	m, err := querytest.RunMetrics(t.Context(), src, metrics.Request{Query: "{ } | rate()", Start: querytest.Epoch, End: querytest.Epoch + 30e9})
+	m, err := querytest.RunMetrics(t.Context(), src, metrics.Request{Query: "{ } | rate()", Start: querytest.Epoch,
+		End: querytest.Epoch + 30e9})
 	if err != nil || len(m.Partial) != 1 || len(m.Functions[0].Series) != 1 {
 		t.Errorf("metrics: %v, %+v", err, m)
 	}
@@ -154,10 +156,12 @@ func TestEndOfContext(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	src := []columnar.Source{memory(t, scriptSpans(t)...)}
-	if _, err := querytest.RunSearch(ctx, src, search.Request{Query: "{ .a =~ `.*x` }"}); !errors.Is(err, context.Canceled) {
+	if _, err := querytest.RunSearch(ctx, src, search.Request{Query: "{ .a =~ `.*x` }"}); !errors.Is(err,
+		context.Canceled) {
 		t.Errorf("search: %v", err)
 	}
-	if _, err := querytest.RunMetrics(ctx, src, metrics.Request{Query: "{ } | rate()", Start: querytest.Epoch, End: querytest.Epoch + 2e9}); !errors.Is(err, context.Canceled) {
+	if _, err := querytest.RunMetrics(ctx, src, metrics.Request{Query: "{ } | rate()", Start: querytest.Epoch,
+		End: querytest.Epoch + 2e9}); !errors.Is(err, context.Canceled) {
 		t.Errorf("metrics: %v", err)
 	}
 }

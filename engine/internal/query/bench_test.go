@@ -96,7 +96,8 @@ func BenchmarkMetrics(b *testing.B) {
 	} {
 		b.Run(q.name, func(b *testing.B) {
 			for b.Loop() {
-				if _, err := querytest.RunMetrics(b.Context(), src, metrics.Request{Query: q.text, Start: querytest.Epoch, End: querytest.Epoch + 600e9, Step: 15e9}); err != nil {
+				if _, err := querytest.RunMetrics(b.Context(), src, metrics.Request{Query: q.text, Start: querytest.Epoch,
+					End: querytest.Epoch + 600e9, Step: 15e9}); err != nil {
 					b.Fatal(err)
 				}
 			}

@@ -65,7 +65,8 @@ func ask(ctx context.Context, src []columnar.Source, q string) error {
 		}
 		return err
 	}
-	_, err = querytest.RunMetrics(ctx, src, metrics.Request{Query: q, Start: querytest.Epoch, End: querytest.Epoch + 60e9, Step: 1e9})
+	_, err = querytest.RunMetrics(ctx, src, metrics.Request{Query: q, Start: querytest.Epoch, End: querytest.Epoch + 60e9,
+		Step: 1e9})
 	return err
 }
 

@@ -100,7 +100,8 @@ func askLong(ctx context.Context, src []columnar.Source, kind, q string) error {
 	if err != nil {
 		return err
 	}
-	res, err := querytest.RunMetrics(ctx, src, metrics.Request{Query: q, Start: querytest.Epoch, End: querytest.Epoch + 600e9, Step: 60e9})
+	res, err := querytest.RunMetrics(ctx, src, metrics.Request{Query: q, Start: querytest.Epoch,
+		End: querytest.Epoch + 600e9, Step: 60e9})
 	if err != nil {
 		return err
 	}

@@ -57,7 +57,8 @@ func FuzzQuery(f *testing.F) {
 		}
 		sum := &search.Result{}
 		for _, ids := range [...]dedup.IDRange{{Last: trace.ID{15: 2}}, {First: trace.ID{15: 3}, Last: trace.ID{0: 1}}} {
-			part, err := querytest.RunSearch(t.Context(), apart, search.Request{Query: text, Limit: 100, IDs: []dedup.IDRange{ids}})
+			part, err := querytest.RunSearch(t.Context(), apart, search.Request{Query: text, Limit: 100,
+				IDs: []dedup.IDRange{ids}})
 			if err != nil {
 				t.Fatalf("%s: %v", text, err)
 			}

@@ -153,7 +153,8 @@ func (c *checker) check(t *testing.T, sources []columnar.Source) {
 
 func request(text string, moved time.Duration) metrics.Request {
 	from := shapeStart.Add(moved)
-	return metrics.Request{Query: text, Start: from.UnixNano(), End: from.Add(shapes.Window).UnixNano(), Step: int64(shapes.Window / 6)}
+	return metrics.Request{Query: text, Start: from.UnixNano(), End: from.Add(shapes.Window).UnixNano(),
+		Step: int64(shapes.Window / 6)}
 }
 
 // search compares a search with the reference, and returns the number of traces.
@@ -222,7 +223,10 @@ func TestSameSeedGivesSameBytes(t *testing.T) {
 	for _, shape := range shapes.All {
 		var loads [2][]byte
 		for i := range loads {
-			shape.Generate(200, 5, shapeStart, func(e shapes.Export) { loads[i] = append(append(loads[i], e.Tenant...), e.Body...) })
+			shape.Generate(200, 5, shapeStart, func(e shapes.Export) {
+				loads[i] = append(append(loads[i], e.Tenant...),
+					e.Body...)
+			})
 		}
 		if len(loads[0]) == 0 || !bytes.Equal(loads[0], loads[1]) {
 			t.Errorf("%s: got loads of %d and %d bytes, want equal ones", shape.Name, len(loads[0]), len(loads[1]))

@@ -56,7 +56,8 @@ var tempodLoad = traceLoad("tempo_distributor_bytes_received_total", Load{
 		"ingester":   tempodIntake("ingester", "ingester", "ingester"),
 		"live-store": tempodIntake("live-store", "live-store|span-log", "live_store"),
 	},
-	Source: "engine/internal/storage/recent/usage.go, engine/internal/replication/replica/limits.go, engine/internal/write/distributor/metrics.go",
+	Source: "engine/internal/storage/recent/usage.go, engine/internal/replication/replica/limits.go, " +
+		"engine/internal/write/distributor/metrics.go",
 })
 
 // tempodIntake describes a component, whose stores have the label component, and whose settings are in a section.

@@ -25,8 +25,8 @@ func HolderOverlaps(h *Holder, from, to time.Time) bool {
 	return !h.From.After(to) && !h.To.Before(from)
 }
 
-// HolderQuorum returns the holders with which h may have all copies of a span, including h. It returns nil if every span of h
-// also has a copy on a disk outside away.
+// HolderQuorum returns the holders with which h may have all copies of a span, including h. It returns nil if every
+// span of h also has a copy on a disk outside away.
 //
 // For example, with three replicas for each key, two of them have acknowledged each span, so Copies is 2. One absent
 // disk is then no quorum. Two are a quorum if their times overlap, unless the copies were in different zones and both
@@ -81,7 +81,8 @@ func LostHolders(gone []Holder) (lost []Holder) {
 	return lost
 }
 
-// HolderExtent describes the spans of some holders, such as "from 2030-01-02 10:00 to 10:20 UTC, for up to 50 % of the keys".
+// HolderExtent describes the spans of some holders, such as "from 2030-01-02 10:00 to 10:20 UTC, for up to 50 % of the
+// keys".
 func HolderExtent(all ...Holder) string {
 	from, to, percent := all[0].From, all[0].To, 0
 	for _, h := range all {

@@ -92,7 +92,8 @@ func TestMarksCarryARecord(t *testing.T) {
 	holding.Ring, holding.Version, holding.Partition, holding.InKafka = HeldByLiveStores, 1_900_000_000_000, 70_000, true
 	empty := Holder{Disk: "f00000000001", Version: 7, State: HolderEmpty, Ring: HeldByIngesters, Instance: "i"}
 	for _, want := range []Holder{holding, empty} {
-		got, ok := PublishedHolder(want.Ring, &ring.Instance{ID: want.Instance, Zone: want.Zone, Versions: HolderMarks(&want)})
+		got, ok := PublishedHolder(want.Ring, &ring.Instance{ID: want.Instance, Zone: want.Zone,
+			Versions: HolderMarks(&want)})
 		if !ok || got != want {
 			t.Errorf("got %+v, want %+v", got, want)
 		}

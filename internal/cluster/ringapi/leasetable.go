@@ -12,8 +12,8 @@ import (
 // This file keeps lists of expiring leases.
 //
 // A list never judges a lease. A caller adds its own, receives all others in the same atomic step, and decides with
-// them in mind. Of two concurrent callers, at least one therefore sees the other. [ApplyToLeases] is that step, and [LeaseTable]
-// the list of one tempod process.
+// them in mind. Of two concurrent callers, at least one therefore sees the other. [ApplyToLeases] is that step, and
+// [LeaseTable] the list of one tempod process.
 
 const (
 	// MaxLeaseDuration bounds a lease, so that a forgotten one ends.

@@ -124,7 +124,8 @@ func TestOnlyFivePackagesArePublic(t *testing.T) {
 // has to link it, because it shows how to embed it. The robustness test runs it in virtual time.
 func TestFewTestsLinkTheEngine(t *testing.T) {
 	testsize.OnlyLong(t)
-	const format = `{{range .Deps}}{{if eq . "` + module + `engine/internal/admin/mcpserver"}}{{$.ImportPath}}{{end}}{{end}}`
+	const format = `{{range .Deps}}{{if eq . "` + module + `engine/internal/admin/mcpserver"}}` +
+		`{{$.ImportPath}}{{end}}{{end}}`
 	out, err := exec.CommandContext(t.Context(), "go", "list", "-test", "-f", format, module+"...").Output()
 	if err != nil {
 		t.Fatal(err)

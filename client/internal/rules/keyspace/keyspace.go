@@ -71,8 +71,8 @@ func ReplicasOf(r *ring.Ring, key uint32, op ring.Operation) []string {
 	return ids
 }
 
-// TrafficOf returns the share of new keys of each ACTIVE partition: its own, and those of the preceding partitions that are
-// not ACTIVE.
+// TrafficOf returns the share of new keys of each ACTIVE partition: its own, and those of the preceding partitions that
+// are not ACTIVE.
 func TrafficOf(d *partition.Desc) map[int32]float64 {
 	active := &partition.Desc{Partitions: map[int32]partition.Partition{}}
 	for id, p := range d.Partitions {

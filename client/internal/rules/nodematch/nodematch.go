@@ -87,7 +87,8 @@ func (x *Index) match(rings map[string]*ring.Desc) {
 	}
 	for _, d := range rings {
 		for id, i := range d.Instances {
-			if x.matched = len(x.Find(id, i.Addr)) > 0; x.matched {
+			x.matched = len(x.Find(id, i.Addr)) > 0
+			if x.matched {
 				return
 			}
 		}

@@ -107,7 +107,11 @@ func check(ctx context.Context, dir string, blocks int, progress io.Writer) (r m
 		return r, err
 	}
 	r.Blocks = len(c.Blocks(tenantID))
-	if r.Open, err = b.measure(func() error { _, err := c.OpenSource(ctx, tenantID, c.Blocks(tenantID)[0].ID); return err }); err != nil {
+	r.Open, err = b.measure(func() error {
+		_, err := c.OpenSource(ctx, tenantID, c.Blocks(tenantID)[0].ID)
+		return err
+	})
+	if err != nil {
 		return r, err
 	}
 	if err := os.MkdirAll(filepath.Join(dir, "worker"), 0o700); err != nil {

@@ -39,7 +39,8 @@ func LifecycleRules(ctx context.Context, c Config) ([]bucket.LifecycleRule, erro
 		}
 		for _, prefix := range orAny(when.MatchesPrefix) {
 			for _, suffix := range orAny(when.MatchesSuffix) {
-				rules = append(rules, bucket.LifecycleRule{Name: fmt.Sprint(i + 1), Days: *when.Age, Prefix: prefix, Suffix: suffix})
+				rules = append(rules, bucket.LifecycleRule{Name: fmt.Sprint(i + 1), Days: *when.Age, Prefix: prefix,
+					Suffix: suffix})
 			}
 		}
 	}

@@ -76,7 +76,9 @@ func fileKeys(c *config.HTTPClientConfig) map[*string]*string {
 type files struct{}
 
 // Fetch implements [config.SecretManager].
-func (files) Fetch(_ context.Context, path string) (string, error) {
+func (files) Fetch(_ context.Context, path string) (string, error) { return readValue(path) }
+
+func readValue(path string) (string, error) {
 	text, err := textfile.Read(path)
 	return strings.TrimSpace(string(text)), err
 }
@@ -92,7 +94,7 @@ func (h headersFromFiles) RoundTrip(req *http.Request) (*http.Response, error) {
 	req = req.Clone(req.Context())
 	for name, paths := range h.paths {
 		for _, path := range paths {
-			value, err := files{}.Fetch(req.Context(), path)
+			value, err := readValue(path)
 			if err != nil {
 				return nil, fmt.Errorf("http_headers.%s: %w", name, err)
 			}

@@ -139,7 +139,8 @@ func TestRequestsOfNewerReleasesAreRefused(t *testing.T) {
 	req.Version = protocolVersion + 1
 	_, queryErr := peerpb.NewReplicaClient(cc).Query(t.Context(), req)
 	_, jobErr := peerpb.NewQuerierClient(cc).RunJob(t.Context(), &peerpb.JobRequest{Request: req})
-	_, pushErr := peerpb.NewReplicaClient(cc).Push(t.Context(), &peerpb.PushRequest{Role: RoleIngester, Version: protocolVersion + 1})
+	_, pushErr := peerpb.NewReplicaClient(cc).Push(t.Context(),
+		&peerpb.PushRequest{Role: RoleIngester, Version: protocolVersion + 1})
 	for _, err := range []error{queryErr, jobErr, pushErr} {
 		if status.Code(err) != codes.FailedPrecondition || !strings.Contains(err.Error(), "needs protocol version 3, this node supports 2") {
 			t.Errorf("%v", err)
@@ -153,7 +154,8 @@ func TestRequestsOfNewerReleasesAreRefused(t *testing.T) {
 func TestPush(t *testing.T) {
 	r := &replicaStub{}
 	c, addr := serve(t, map[Role]Replica{RoleLiveStore: r}, nil)
-	if err := c.Push(t.Context(), addr, RoleLiveStore, "team-a", []byte("spans"), time.Now(), nil); err != nil || r.tenant != "team-a" || string(r.otlp) != "spans" {
+	if err := c.Push(t.Context(), addr, RoleLiveStore, "team-a", []byte("spans"), time.Now(), nil); err != nil ||
+		r.tenant != "team-a" || string(r.otlp) != "spans" {
 		t.Errorf("%v, %q %q", err, r.tenant, r.otlp)
 	}
 }
@@ -236,7 +238,8 @@ func TestCallsToTheOwnAddressStayInTheProcess(t *testing.T) {
 	c := NewClient(Config{})
 	c.Serve(Components{Addr: "10.0.0.1:9095", Replicas: map[Role]Replica{RoleIngester: r}})
 	otlp := []byte("spans")
-	if err := c.Push(t.Context(), "10.0.0.1:9095", RoleIngester, "x", otlp, time.Now(), nil); err != nil || &r.otlp[0] != &otlp[0] {
+	if err := c.Push(t.Context(), "10.0.0.1:9095", RoleIngester, "x", otlp, time.Now(), nil); err != nil ||
+		&r.otlp[0] != &otlp[0] {
 		t.Errorf("%v, copied %v", err, &r.otlp[0] != &otlp[0])
 	}
 	if !c.Local("10.0.0.1:9095") || c.Local("10.0.0.2:9095") || NewClient(Config{}).Local("") {

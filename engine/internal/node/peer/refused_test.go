@@ -29,7 +29,8 @@ func TestRefusedTracesTravel(t *testing.T) {
 	}
 	k := &replicaStub{err: PushError(fmt.Errorf("push: %w", err))}
 	c, addr := serve(t, map[Role]Replica{RoleIngester: k}, nil)
-	for where, got := range map[string]error{"network": c.Push(t.Context(), addr, RoleIngester, "a", []byte("x"), time.Now(), nil), "process": k.err} {
+	for where, got := range map[string]error{"network": c.Push(t.Context(), addr, RoleIngester, "a", []byte("x"),
+		time.Now(), nil), "process": k.err} {
 		refused := RefusedTraces(got)
 		if status.Code(got) != codes.ResourceExhausted || len(refused) != MaxRefused || !strings.Contains(got.Error(), "over a limit") {
 			t.Fatalf("%s: %d traces, %.200v", where, len(refused), got)

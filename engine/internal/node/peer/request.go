@@ -26,7 +26,9 @@ const protocolVersion = 2
 // checkVersion refuses requests of later releases that this one cannot evaluate correctly.
 func checkVersion(version uint32) error {
 	if version > protocolVersion {
-		return status.Errorf(codes.FailedPrecondition, "the request needs protocol version %d, this node supports %d: upgrade it to the release of the other nodes", version, protocolVersion)
+		return status.Errorf(codes.FailedPrecondition,
+			"the request needs protocol version %d, this node supports %d: upgrade it to the release of the other nodes",
+			version, protocolVersion)
 	}
 	return nil
 }

@@ -248,7 +248,8 @@ func encodeTagsResult(r *tags.Result) *peerpb.TagsResult {
 }
 
 func decodeTagsResult(m *peerpb.TagsResult) (*tags.Result, error) {
-	out := &tags.Result{Cut: m.GetCut(), Limit: int(max(0, m.GetLimit())), MaxBytes: int(max(0, m.GetMaxBytes())), Stats: decodeStats(m.GetStats())}
+	out := &tags.Result{Cut: m.GetCut(), Limit: int(max(0, m.GetLimit())), MaxBytes: int(max(0, m.GetMaxBytes())),
+		Stats: decodeStats(m.GetStats())}
 	out.Partial = decodeGaps(m.GetPartial(), m.GetGaps())
 	for _, s := range m.GetScopes() {
 		scope := columnar.Scope(s.GetScope())
@@ -285,7 +286,8 @@ func encodeTagValue(v *tags.Value) *peerpb.TagValue {
 
 func decodeTagValuesResult(m *peerpb.TagValuesResult) (*tags.ValuesResult, error) {
 	out := &tags.ValuesResult{
-		Cut: m.GetCut(), Limit: int(max(0, m.GetLimit())), MaxBytes: int(max(0, m.GetMaxBytes())), Stats: decodeStats(m.GetStats()),
+		Cut: m.GetCut(), Limit: int(max(0, m.GetLimit())), MaxBytes: int(max(0, m.GetMaxBytes())),
+		Stats:  decodeStats(m.GetStats()),
 		Values: list[tags.Value](len(m.GetValues())),
 	}
 	out.Partial = decodeGaps(m.GetPartial(), m.GetGaps())

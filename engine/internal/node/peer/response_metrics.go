@@ -12,7 +12,8 @@ import (
 )
 
 func encodeMetricsResult(r *metrics.Result) *peerpb.MetricsResult {
-	out := &peerpb.MetricsResult{Start: r.Start, Step: r.Step, Steps: int64(r.Steps), Exemplars: int64(r.Exemplars), Stats: encodeStats(&r.Stats)}
+	out := &peerpb.MetricsResult{Start: r.Start, Step: r.Step, Steps: int64(r.Steps), Exemplars: int64(r.Exemplars),
+		Stats: encodeStats(&r.Stats)}
 	out.Partial, out.Gaps = encodeGaps(r.Partial)
 	for i := range r.Functions {
 		l := &r.Functions[i]
@@ -72,7 +73,8 @@ var errSeries = errors.New("series with values for other steps")
 // decodeMetricsResult bounds the memory of the series like an evaluation does: a series of a few bytes may have thousands
 // of steps.
 func decodeMetricsResult(m *peerpb.MetricsResult) (*metrics.Result, error) {
-	out := &metrics.Result{Start: m.GetStart(), Step: m.GetStep(), Steps: int(m.GetSteps()), Exemplars: int(m.GetExemplars()), Stats: decodeStats(m.GetStats())}
+	out := &metrics.Result{Start: m.GetStart(), Step: m.GetStep(), Steps: int(m.GetSteps()),
+		Exemplars: int(m.GetExemplars()), Stats: decodeStats(m.GetStats())}
 	out.Partial = decodeGaps(m.GetPartial(), m.GetGaps())
 	if out.Steps < 0 || out.Steps > metrics.MaxIntervals+2 || out.Exemplars < 0 || out.Exemplars > metrics.MaxExemplars {
 		return nil, fmt.Errorf("%d steps, %d exemplars", out.Steps, out.Exemplars)

@@ -36,17 +36,20 @@ func requests() map[string]*query.Request {
 		return &q
 	}
 	tokens := []ring.TokenRange{{First: 0, Last: 5}, {First: 9, Last: ^uint32(0)}}
-	traces := &tags.Traces{Tenant: "team-a", Tokens: tokens, RecentBlockTokens: tokens[1:], IDs: dedup.DivideStoredIDs(3, nil)[1]}
+	traces := &tags.Traces{Tenant: "team-a", Tokens: tokens, RecentBlockTokens: tokens[1:],
+		IDs: dedup.DivideStoredIDs(3, nil)[1]}
 	return map[string]*query.Request{
 		"tags of traces":   with(query.Request{Tags: &tags.Request{Traces: traces}}),
 		"values of traces": with(query.Request{TagValues: &tags.ValuesRequest{Tag: "rootName", Traces: traces}}),
 
 		"trace": with(query.Request{TraceID: &id}),
 		"search": with(query.Request{Search: &search.Request{
-			Query: `{ .a = "ü" }`, Start: 1, End: 1 << 60, Limit: 7, SpansPerSet: 3, Tenant: "team-a", Tokens: tokens, IDs: dedup.DivideStoredIDs(3, nil)[1], SkipServices: true, SpanKeys: true,
+			Query: `{ .a = "ü" }`, Start: 1, End: 1 << 60, Limit: 7, SpansPerSet: 3, Tenant: "team-a", Tokens: tokens,
+			IDs: dedup.DivideStoredIDs(3, nil)[1], SkipServices: true, SpanKeys: true,
 		}}),
 		"whole traces": with(query.Request{
-			Search:      &search.Request{Query: "{ } >> { }", Tenant: "team-a", RecentBlockTokens: []ring.TokenRange{}}, // none, not all
+			Search: &search.Request{Query: "{ } >> { }", Tenant: "team-a",
+				RecentBlockTokens: []ring.TokenRange{}}, // none, not all
 			WholeTraces: true, RecentBlocks: []string{"b3"}, BoundaryBlocks: []string{"b4", "b5"},
 			Open:   &query.OpenCheck{Within: query.Times{Start: 1, End: 2}, HeldBefore: 3, BlocksBefore: 4, LeaveOut: true},
 			Locate: []trace.ID{{1}, {2}},
@@ -68,7 +71,8 @@ func response(q *query.Request) *query.Response {
 	if q.Locate != nil {
 		r.Located = map[string][]trace.ID{"b4": q.Locate}
 	}
-	stats, partial := eval.Stats{Traces: 1, Spans: 2, Bytes: 3, Reads: 4, Segments: 5, Skipped: 6}, []gap.Gap{{Text: "block b1: gone"}}
+	stats, partial := eval.Stats{Traces: 1, Spans: 2, Bytes: 3, Reads: 4, Segments: 5,
+		Skipped: 6}, []gap.Gap{{Text: "block b1: gone"}}
 	labels := []eval.Attribute{{Key: "k", Value: trace.StringValue([]byte("v"))}}
 	switch {
 	case q.Search != nil:

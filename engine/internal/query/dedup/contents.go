@@ -58,7 +58,9 @@ func (b *spanBatch) takeStoredContents(ctx context.Context, run Runner, wanted s
 }
 
 // setContents reads the contents of some spans of each part.
-func (b *spanBatch) setContents(ctx context.Context, run Runner, wanted spansByPart, read columnar.ContentReader) error {
+func (b *spanBatch) setContents(
+	ctx context.Context, run Runner, wanted spansByPart, read columnar.ContentReader,
+) error {
 	if wanted.isEmpty() {
 		return nil
 	}

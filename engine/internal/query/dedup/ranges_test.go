@@ -73,8 +73,10 @@ func TestHasAllTokens(t *testing.T) {
 		ranges []ring.TokenRange
 		want   bool
 	}{
-		{nil, true}, {[]ring.TokenRange{}, false}, {[]ring.TokenRange{{0, top}}, true}, {[]ring.TokenRange{{6, top}, {0, 5}}, true},
-		{[]ring.TokenRange{{0, 5}, {7, top}}, false}, {[]ring.TokenRange{{1, top}}, false}, {[]ring.TokenRange{{0, top}, {3, 4}}, true},
+		{nil, true}, {[]ring.TokenRange{}, false}, {[]ring.TokenRange{{First: 0, Last: top}}, true},
+		{[]ring.TokenRange{{First: 6, Last: top}, {First: 0, Last: 5}}, true},
+		{[]ring.TokenRange{{First: 0, Last: 5}, {First: 7, Last: top}}, false}, {[]ring.TokenRange{{First: 1, Last: top}},
+			false}, {[]ring.TokenRange{{First: 0, Last: top}, {First: 3, Last: 4}}, true},
 	} {
 		if got := HasAllTokens(c.ranges); got != c.want {
 			t.Errorf("%v: got %v, want %v", c.ranges, got, c.want)

@@ -39,7 +39,9 @@ const (
 
 // groupSlot returns the place for a result of a group. There is none if a segment may still change. inputs returns what
 // else the result depends on; it may be nil.
-func groupSlot[V any](ctx context.Context, kind columnar.ResultKind[V], group []*segment, inputs func() string) columnar.ResultSlot[V] {
+func groupSlot[V any](
+	ctx context.Context, kind columnar.ResultKind[V], group []*segment, inputs func() string,
+) columnar.ResultSlot[V] {
 	var key []byte
 	for _, p := range group {
 		slot := serials.In(p.seg)

@@ -75,7 +75,8 @@ func TestDamagedBlock(t *testing.T) {
 			}
 			sources = append(sources, s)
 		}
-		r, err := executor.NewQuery(&query.Request{Search: &search.Request{Query: q, Limit: 1e5}}, nil, sources).Run(t.Context(), 2)
+		r, err := executor.NewQuery(&query.Request{Search: &search.Request{Query: q, Limit: 1e5}}, nil,
+			sources).Run(t.Context(), 2)
 		if err != nil {
 			t.Fatalf("%s: %v", q, err)
 		}

@@ -48,14 +48,17 @@ func TestPanicsBecomeErrors(t *testing.T) {
 	src := []columnar.Source{broken{whole}, whole}
 	var internal *panics.Error
 	a, err := NewQuery(&query.Request{Search: &search.Request{Query: "{ name = `a` }"}}, nil, src[:1]).Run(t.Context(), 2)
-	if err != nil || len(a.Search.Partial) != 1 || !strings.Contains(a.Search.Partial[0].Text, "index out of range [0] with length 0 at panics_test.go:") {
+	if err != nil || len(a.Search.Partial) != 1 ||
+		!strings.Contains(a.Search.Partial[0].Text, "index out of range [0] with length 0 at panics_test.go:") {
 		t.Errorf("search: %v %+v", err, a)
 	}
-	if _, err := NewQuery(&query.Request{TraceID: &trace.ID{1}}, nil, src).Run(t.Context(), 2); !errors.As(err, &internal) || !strings.Contains(err.Error(), "at panics_test.go:") {
+	if _, err := NewQuery(&query.Request{TraceID: &trace.ID{1}}, nil, src).Run(t.Context(), 2); !errors.As(err,
+		&internal) || !strings.Contains(err.Error(), "at panics_test.go:") {
 		t.Errorf("trace: %v", err)
 	}
 	m := metrics.Request{Query: "{ name = `a` } | rate()", Start: 1, End: 10e9, Step: 10e9}
-	if a, err := NewQuery(&query.Request{Metrics: &m}, nil, src[:1]).Run(t.Context(), 2); err != nil || len(a.Metrics.Partial) != 1 {
+	if a, err := NewQuery(&query.Request{Metrics: &m}, nil, src[:1]).Run(t.Context(), 2); err != nil ||
+		len(a.Metrics.Partial) != 1 {
 		t.Errorf("metrics: %v %+v", err, a)
 	}
 }

@@ -40,7 +40,8 @@ func (s *Sum) Add(ctx context.Context, part *Result) error { return s.merged.Mer
 
 // Done reports whether the remaining units can be left out, because of [Request.StopAtLimit].
 func (s *Sum) Done() bool {
-	return s.p.req.StopAtLimit && slices.ContainsFunc(s.merged.Partial, func(g gap.Gap) bool { return g.Code == gap.Limit })
+	return s.p.req.StopAtLimit && slices.ContainsFunc(s.merged.Partial,
+		func(g gap.Gap) bool { return g.Code == gap.Limit })
 }
 
 // AddGaps records what the result lacks.

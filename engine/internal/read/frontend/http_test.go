@@ -128,11 +128,15 @@ func TestResponses(t *testing.T) {
 	}{
 		{"/api/echo", nil, 200, "echo"},
 		{"/api/search", &query.Response{Search: searchResult()}, 200, searchJSON},
-		{"/api/search", &query.Response{Search: &search.Result{}, Missing: gapsOf("block b1: gone", `q "2"`)}, 200, `{"traces":[],"metrics":{"inspectedTraces":0,"inspectedBytes":"0","inspectedSpans":"0","totalBlocks":0,"completedJobs":1,"totalJobs":1,"totalBlockBytes":"0"}}`},
+		{"/api/search", &query.Response{Search: &search.Result{}, Missing: gapsOf("block b1: gone", `q "2"`)}, 200,
+			`{"traces":[],"metrics":{"inspectedTraces":0,"inspectedBytes":"0","inspectedSpans":"0",` +
+				`"totalBlocks":0,"completedJobs":1,"totalJobs":1,"totalBlockBytes":"0"}}`},
 		{"/api/traces/7", &query.Response{Trace: oneSpan()}, 200, `{"batches":[{` + traceBody + `}]}`},
 		{"/api/v2/traces/7", &query.Response{Trace: oneSpan()}, 200, `{"trace":{"resourceSpans":[{` + traceBody + `}]},"metrics":{}}`},
-		{"/api/v2/traces/7", &query.Response{Trace: oneSpan(), Missing: gapsOf("x")}, 200, `{"trace":{"resourceSpans":[{` + traceBody + `}]},"metrics":{},"status":"PARTIAL","message":"x"}`},
-		{"/api/v2/traces/7", &query.Response{Missing: gapsOf("x")}, 200, `{"trace":{},"metrics":{},"status":"PARTIAL","message":"x"}`},
+		{"/api/v2/traces/7", &query.Response{Trace: oneSpan(), Missing: gapsOf("x")}, 200,
+			`{"trace":{"resourceSpans":[{` + traceBody + `}]},"metrics":{},"status":"PARTIAL","message":"x"}`},
+		{"/api/v2/traces/7", &query.Response{Missing: gapsOf("x")}, 200,
+			`{"trace":{},"metrics":{},"status":"PARTIAL","message":"x"}`},
 		{"/api/traces/7", &query.Response{Missing: gapsOf("x")}, 503, "could not be queried: x\n"},
 		{"/api/traces/7", &query.Response{}, 404, "trace not found\n"},
 		{"/api/v2/traces/7", &query.Response{}, 200, `{"trace":{},"metrics":{}}`},

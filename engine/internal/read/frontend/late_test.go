@@ -87,7 +87,8 @@ func TestLateSpansThatNeverSettleMarkTheResult(t *testing.T) {
 	rounds := 1
 	for ; p.checkLate(response) != nil; rounds++ {
 	}
-	if got := strings.Join(gap.Texts(response.Missing), ";"); rounds != lateRounds || !strings.Contains(got, "may count twice") {
+	if got := strings.Join(gap.Texts(response.Missing), ";"); rounds != lateRounds ||
+		!strings.Contains(got, "may count twice") {
 		t.Errorf("got the gaps %q after %d rounds, want one after %d", got, rounds, lateRounds)
 	}
 }

@@ -74,7 +74,8 @@ func TestDeclinedTokensGoToTheirOtherOwners(t *testing.T) {
 			d.Instances["b"] = ring.Instance{ID: "b", Addr: "b", Zone: "far", Tokens: []uint32{200}}
 			rings := ringsOf(ring.New(d, ring.Config{ReplicationFactor: 2}))
 			replicas := &newOwners{lacks: lacks}
-			q := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: time.Minute}, rings, querytest.Blocks(new(cluster).Open), replicas)
+			q := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: time.Minute}, rings, querytest.Blocks(new(cluster).Open),
+				replicas)
 			var got []string
 			for _, pause := range []time.Duration{0, time.Second, declinedFor} {
 				time.Sleep(pause)
@@ -114,7 +115,8 @@ func TestADeclineDoesNotWaitForTheOtherReplicas(t *testing.T) {
 		}
 		rings := ringsOf(ring.New(d, ring.Config{ReplicationFactor: 2, ZoneAwareness: true}))
 		replicas := &slowOwners{newOwners{lacks: map[string][]ring.TokenRange{"near-0": {{Last: ^uint32(0)}}}}}
-		q := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: time.Minute}, rings, querytest.Blocks(new(cluster).Open), replicas)
+		q := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: time.Minute}, rings, querytest.Blocks(new(cluster).Open),
+			replicas)
 		began := time.Now()
 		response, err := q.RunJob(t.Context(), &query.Job{Request: countRequest(), Recent: true})
 		slices.Sort(replicas.calls)
@@ -154,7 +156,8 @@ func TestLaterDeclinesShareARoundAndDoNotWaitForResults(t *testing.T) {
 			"near-0": time.Millisecond, "near-1": 10 * time.Millisecond, "near-2": 30 * time.Millisecond,
 		}}
 		replicas.lacks = map[string][]ring.TokenRange{"near-0": all, "near-1": all, "near-2": all}
-		q := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: time.Minute}, rings, querytest.Blocks(new(cluster).Open), replicas)
+		q := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: time.Minute}, rings, querytest.Blocks(new(cluster).Open),
+			replicas)
 		began := time.Now()
 		response, err := q.RunJob(t.Context(), &query.Job{Request: countRequest(), Recent: true})
 		slices.Sort(replicas.calls)

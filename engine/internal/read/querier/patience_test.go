@@ -81,7 +81,8 @@ func runSlowly(t *testing.T, s slow, req query.Request) (got outcome, detail str
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
-		q, began := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: 10 * time.Second}, s, querytest.Blocks(s.Open), s), time.Now()
+		q, began := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: 10 * time.Second}, s, querytest.Blocks(s.Open),
+			s), time.Now()
 		response, err := q.RunJob(ctx, &query.Job{Request: req, Recent: true, Blocks: []string{"block"}})
 		if got = (outcome{after: time.Since(began), code: status.Code(err)}); err != nil {
 			detail = err.Error()

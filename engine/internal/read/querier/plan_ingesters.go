@@ -120,7 +120,7 @@ func (r *placed) divideTokens(p *Plan, q *query.Request, template Replica, exclu
 		if last := len(*share) - 1; last >= 0 && (*share)[last].Last+1 == keys.First {
 			(*share)[last].Last = keys.Last
 		} else {
-			*share = append(*share, ring.TokenRange(keys))
+			*share = append(*share, keys)
 		}
 	}
 	for _, n := range shares {

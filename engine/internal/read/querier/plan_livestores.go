@@ -137,7 +137,8 @@ func (r *placed) chooseOwner(p *Plan, q *query.Request, set partition.PartitionS
 		replica.Split = &query.Split{Share: share}
 	}
 	if countsSpans(q) {
-		replica.ReadsRecentBlocks, replica.Tokens, replica.RecentBlockTokens = true, nil, append([]ring.TokenRange{}, share...)
+		replica.ReadsRecentBlocks, replica.Tokens, replica.RecentBlockTokens = true, nil, append([]ring.TokenRange{},
+			share...)
 	}
 	p.Replicas = append(p.Replicas, replica)
 }

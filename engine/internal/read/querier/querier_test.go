@@ -210,7 +210,8 @@ func TestFailures(t *testing.T) {
 		{"older release", Plan{Replicas: two, Covered: needs("k1")}, map[string]error{"k2": errOldRelease}, nil, "", codes.OK},
 		{"older release, no other replica", Plan{Replicas: two, Covered: needs("k2")}, map[string]error{"k2": errOldRelease}, nil, "recent spans of k2: the request needs protocol version 2", codes.OK},
 		{"coverage unknown", Plan{Replicas: two}, map[string]error{"k2": errDown}, nil, "recent spans of k2", codes.OK},
-		{"missing in the plan", Plan{Replicas: two, Missing: []gap.Gap{{Text: "partition 7"}}}, nil, nil, "partition 7", codes.OK},
+		{"missing in the plan", Plan{Replicas: two, Missing: []gap.Gap{{Text: "partition 7"}}}, nil, nil, "partition 7",
+			codes.OK},
 		{"block gone", Plan{Replicas: two}, nil, []string{"b9"}, "block b9: no such block", codes.OK},
 		{"all fail", Plan{Replicas: two}, map[string]error{"k1": errDown, "k2": errDown}, nil, "", codes.Unavailable},
 		{"invalid request", Plan{Replicas: two, Covered: needs("k1")}, map[string]error{"k2": status.Error(codes.InvalidArgument, "no")}, nil, "", codes.InvalidArgument},
@@ -225,7 +226,8 @@ func TestFailures(t *testing.T) {
 			if err != nil {
 				return
 			}
-			if got := strings.Join(gap.Texts(a.Missing), "; "); (tt.missing == "") != (got == "") || !strings.Contains(got, tt.missing) {
+			if got := strings.Join(gap.Texts(a.Missing), "; "); (tt.missing == "") != (got == "") ||
+				!strings.Contains(got, tt.missing) {
 				t.Errorf("missing %q, want %q", got, tt.missing)
 			}
 			if matched(t, a) != 5 {
@@ -281,7 +283,8 @@ func TestCountsComeFromConfirmedReplicas(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if got := strings.Join(gap.Texts(a.Missing), "; "); (tt.missing == "") != (got == "") || !strings.Contains(got, tt.missing) {
+			if got := strings.Join(gap.Texts(a.Missing), "; "); (tt.missing == "") != (got == "") ||
+				!strings.Contains(got, tt.missing) {
 				t.Errorf("missing %q, want %q", got, tt.missing)
 			}
 			plan, err := metrics.Prepare(req)
@@ -397,7 +400,8 @@ func TestSlowReplicaIsLeftOut(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := &cluster{plan: always(Plan{Replicas: []Replica{replicaOf("k1")}}), hang: make(chan struct{}), sources: map[string]columnar.Source{"b1": spans(t, 5)}}
 		a, err := c.querier().RunJob(t.Context(), &query.Job{Request: searchRequest(), Recent: true, Blocks: []string{"b1"}})
-		if err != nil || matched(t, a) != 5 || !strings.Contains(strings.Join(gap.Texts(a.Missing), ""), "recent spans of k1") {
+		if err != nil || matched(t, a) != 5 ||
+			!strings.Contains(strings.Join(gap.Texts(a.Missing), ""), "recent spans of k1") {
 			t.Errorf("%v %+v", err, a)
 		}
 	})

@@ -86,7 +86,8 @@ func TestQueryWaitsForTheOnlyOwnerWhileItCopies(t *testing.T) {
 			request.WholeTraces = true
 			ctx, cancel := context.WithTimeout(t.Context(), c.timeout)
 			defer cancel()
-			q := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: time.Minute, MaxWait: c.maxWait}, nodes, querytest.Blocks(nodes.Open),
+			q := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: time.Minute, MaxWait: c.maxWait}, nodes,
+				querytest.Blocks(nodes.Open),
 				unconfirming{nodes, began.Add(c.lasts), c.why})
 			got, err := q.RunJob(ctx, &query.Job{Request: request, Recent: true})
 			if err != nil || len(got.Missing) != c.gaps || time.Since(began) > c.within {
@@ -114,7 +115,8 @@ func TestUnusedWritePathLeavesAGapOnlyIfItHasSpans(t *testing.T) {
 		former.Former = true
 		nodes := &cluster{sources: map[string]columnar.Source{"a": spans(t, 5)}, plan: always(Plan{
 			Replicas: []Replica{former}, IfHeld: []gap.Gap{gap.New(gap.Unreachable, "partition 1")}})}
-		q := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: time.Minute}, nodes, querytest.Blocks(nodes.Open), holding{nodes, holds})
+		q := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: time.Minute}, nodes, querytest.Blocks(nodes.Open),
+			holding{nodes, holds})
 		got, err := q.RunJob(t.Context(), &query.Job{Request: searchRequest(), Recent: true})
 		if err != nil || (len(got.Missing) > 0) != holds {
 			t.Errorf("got %+v and %v, want a gap: %v", got, err, holds)
@@ -144,7 +146,8 @@ func TestOneHolderMakesTheWholeFormerPathCheck(t *testing.T) {
 			plan.Replicas = append(plan.Replicas, former)
 		}
 		nodes := &cluster{sources: map[string]columnar.Source{"a": spans(t, 2), "b": spans(t, 5)}, plan: always(plan)}
-		q := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: time.Minute}, nodes, querytest.Blocks(nodes.Open), repairing{nodes, holder})
+		q := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: time.Minute}, nodes, querytest.Blocks(nodes.Open),
+			repairing{nodes, holder})
 		got, err := q.RunJob(t.Context(), &query.Job{Request: searchRequest(), Recent: true})
 		if err != nil {
 			t.Fatal(err)

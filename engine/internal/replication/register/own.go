@@ -146,7 +146,8 @@ func (o *Own) cover(from, to time.Time) {
 // holding returns the record for some spans. It reaches one step further, so that current spans never wait for it.
 func (o *Own) holding(spans extent, inKafka bool, spread replica.Redundancy) ringapi.Holder {
 	h := o.record
-	h.State, h.From, h.To, h.InKafka = ringapi.HolderHolds, spans.from.UTC(), spans.to.Add(ringapi.HolderStep).UTC(), inKafka
+	h.State, h.InKafka = ringapi.HolderHolds, inKafka
+	h.From, h.To = spans.from.UTC(), spans.to.Add(ringapi.HolderStep).UTC()
 	if spread.Copies > 0 { // otherwise the ring is not known yet
 		h.Copies, h.ZoneAware = spread.Copies, spread.ZoneAware
 	}

@@ -118,11 +118,7 @@ func (e declinedError) Unwrap() error { return e.error }
 
 // decline returns the error with which a confirmation leaves some tokens to their other owners.
 func decline(why error, tokens []ring.TokenRange) error {
-	e := declinedError{error: why}
-	for _, t := range tokens {
-		e.tokens = append(e.tokens, ring.TokenRange(t))
-	}
-	return e
+	return declinedError{error: why, tokens: slices.Clone(tokens)}
 }
 
 // confirmFor is Confirm. With mayDecline, it returns a [declinedError] instead of waiting for a large copy.

@@ -149,9 +149,7 @@ func (c *uploading) count(r *Replica, text string) (int, bool) {
 	now := time.Now().UnixNano()
 	req := metrics.Request{Query: text, Start: now - int64(time.Hour), End: now + int64(time.Hour), Instant: true}
 	req.Tenant, req.Tokens = "t", []ring.TokenRange{}
-	for _, keys := range ownedBy(r.cfg.ID, c.current()) {
-		req.Tokens = append(req.Tokens, ring.TokenRange(keys))
-	}
+	req.Tokens = append(req.Tokens, ownedBy(r.cfg.ID, c.current())...)
 	q := &query.Request{Tenant: "t", Metrics: &req, Confirm: true, Inputs: map[string][]string{}}
 	for _, m := range c.visible() {
 		q.RecentBlocks, q.Inputs[m.ID] = append(q.RecentBlocks, m.ID), m.Replaces

@@ -212,7 +212,7 @@ func (f *fleet) confirm(zone string) error {
 	for keys, owners := range f.ring.Load().Ranges(ring.Write) {
 		for _, i := range owners {
 			if i.Zone == zone {
-				shares[i.ID] = append(shares[i.ID], ring.TokenRange(keys))
+				shares[i.ID] = append(shares[i.ID], keys)
 			}
 		}
 	}

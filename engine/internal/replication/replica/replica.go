@@ -65,7 +65,9 @@ type Replica struct {
 }
 
 // New creates a replica over a store, which it closes at the end of Run.
-func New(cfg Config, store *recent.Store, blocks executor.Blocks, peers Peers, log *slog.Logger, reg prometheus.Registerer) *Replica {
+func New(
+	cfg Config, store *recent.Store, blocks executor.Blocks, peers Peers, log *slog.Logger, reg prometheus.Registerer,
+) *Replica {
 	r := &Replica{cfg: cfg, store: store, blocks: blocks}
 	r.Reconciler = newReconciler(cfg, store, peers, log, reg)
 	return r

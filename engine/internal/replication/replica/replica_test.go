@@ -95,10 +95,7 @@ func (p directPeers) run(t *testing.T) {
 // count runs a metrics query for the tokens of the replica until it confirms that it has all their spans.
 func count(t *testing.T, r *Replica) float64 {
 	t.Helper()
-	var tokens []ring.TokenRange
-	for _, keys := range ownedBy(r.cfg.ID, r.cfg.Placement.Ring()) {
-		tokens = append(tokens, ring.TokenRange(keys))
-	}
+	tokens := ownedBy(r.cfg.ID, r.cfg.Placement.Ring())
 	now := time.Now().UnixNano()
 	req := metrics.Request{Query: "{ } | count_over_time()", Start: now - int64(time.Hour), End: now + int64(time.Hour), Instant: true, Tenant: "t", Tokens: tokens}
 	response := &query.Response{Incomplete: gap.Gap{Text: "not asked"}}

@@ -218,11 +218,8 @@ func (c *restarting) allWork() (compared, copied int) {
 	return compared, copied
 }
 
-func (c *restarting) tokensOf(id string) (tokens []ring.TokenRange) {
-	for _, t := range ownedBy(id, c.shard()) {
-		tokens = append(tokens, ring.TokenRange(t))
-	}
-	return tokens
+func (c *restarting) tokensOf(id string) []ring.TokenRange {
+	return ownedBy(id, c.shard())
 }
 
 // wantAll checks that a replica holds every span of its tokens.

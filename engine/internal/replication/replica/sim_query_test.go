@@ -189,7 +189,8 @@ func (c simReplicas) Query(ctx context.Context, addr string, _ peer.Role, q *que
 	if _, now, err := c.s.reach(ctx, "querier", addr); err != nil || now != rec { // killed in the meantime
 		return nil, status.Error(codes.Unavailable, "connection lost")
 	}
-	response, err := replica.Evaluate(ctx, q, []columnar.Source{source}, q.RecentBlocks, querytest.Blocks(c.s.bucket.Open), 1)
+	response, err := replica.Evaluate(ctx, q, []columnar.Source{source}, q.RecentBlocks,
+		querytest.Blocks(c.s.bucket.Open), 1)
 	if response != nil {
 		response.Holds, response.FewestCopies, response.SoleHolders = holds, fewest, soleHolders
 	}

@@ -117,7 +117,8 @@ func (c *splitCluster) run(t *testing.T, req query.Request) (got, want *query.Re
 		return nil, nil // not supported
 	}
 	req.RecentBlocks = []string{"block"}
-	q := querier.New(querier.Config{Threads: 1, Concurrent: 1, ReplicaTimeout: time.Minute}, &c.rings, querytest.Blocks(c.Open), c)
+	q := querier.New(querier.Config{Threads: 1, Concurrent: 1, ReplicaTimeout: time.Minute}, &c.rings,
+		querytest.Blocks(c.Open), c)
 	got, err = q.RunJob(t.Context(), &query.Job{Request: req, Recent: true})
 	if err != nil {
 		t.Fatal(err)

@@ -78,11 +78,7 @@ func requested(tokens []ring.TokenRange) []ring.TokenRange {
 	if tokens == nil {
 		return []ring.TokenRange{{Last: math.MaxUint32}}
 	}
-	set := make([]ring.TokenRange, len(tokens))
-	for n, t := range tokens {
-		set[n] = ring.TokenRange(t)
-	}
-	return merge(set, nil)
+	return merge(slices.Clone(tokens), nil)
 }
 
 func has(set []ring.TokenRange, token uint32) bool {
@@ -97,7 +93,7 @@ func rangesWith(r *ring.Ring, tokens []ring.TokenRange) iter.Seq2[ring.TokenRang
 	}
 	return func(yield func(ring.TokenRange, []*ring.Instance) bool) {
 		for _, t := range tokens {
-			for keys, owners := range r.RangesIn(ring.TokenRange(t), ring.Write) {
+			for keys, owners := range r.RangesIn(t, ring.Write) {
 				if !yield(keys, owners) {
 					return
 				}

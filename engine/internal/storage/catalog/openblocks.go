@@ -47,15 +47,6 @@ func newOpenBlocks(pool *lru.Pool, forget func(block.ID)) *openBlocks {
 	}
 }
 
-// get is getSource for a block in the format of package block.
-func (s *openBlocks) get(ctx context.Context, k blockKey, open func() (*block.Block, error)) (*block.Block, error) {
-	source, err := s.getSource(ctx, k, func() (openSource, error) { return open() })
-	if b, ok := source.(*block.Block); ok || err != nil {
-		return b, err
-	}
-	return open() // queries read it in Tempo's format
-}
-
 // getSource returns a block, opening it if necessary. Concurrent callers of the same
 // block open it once. A block with a failed read is opened again, because its objects
 // may have been repaired.

@@ -22,7 +22,8 @@ func TestTenantsWithoutAnIndexAreListedConcurrently(t *testing.T) {
 			return catalogtest.UploadBlock(t, b, fmt.Sprint("t", i), now, now, []catalogtest.Span{{Trace: 1, Number: number}})
 		}
 		for i := range tenants {
-			if m := upload(i, 1); i >= tenants/2 && PutIndex(t.Context(), b, Index{Tenant: m.Tenant, Built: now, Blocks: []*block.Meta{m}}) != nil {
+			if m := upload(i, 1); i >= tenants/2 &&
+				PutIndex(t.Context(), b, Index{Tenant: m.Tenant, Built: now, Blocks: []*block.Meta{m}}) != nil {
 				t.Fatal("cannot write an index")
 			}
 		}

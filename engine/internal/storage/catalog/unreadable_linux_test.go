@@ -69,7 +69,8 @@ func TestLinksAreOutOfReach(t *testing.T) {
 		m := catalogtest.UploadBlock(t, b, "a", time.Now(), time.Now(), []catalogtest.Span{{Trace: 1, Number: 1}})
 		path := filepath.Join([]string{b.Root(), "a", m.ID, block.DataName}[:2+depth]...)
 		elsewhere, s := filepath.Join(t.TempDir(), "moved"), catalog.NewScanner(b)
-		err = errors.Join(catalog.PutIndex(t.Context(), b, catalog.Index{Tenant: "a", Built: time.Now(), Blocks: []*block.Meta{m}}),
+		err = errors.Join(catalog.PutIndex(t.Context(), b, catalog.Index{Tenant: "a", Built: time.Now(),
+			Blocks: []*block.Meta{m}}),
 			s.LoadIndexes(t.Context()), os.Rename(path, elsewhere), os.Symlink(elsewhere, path))
 		if err != nil {
 			t.Fatal(err)

@@ -52,7 +52,8 @@ func BenchmarkArrays(b *testing.B) {
 			b.Run(place+"/"+as, func(b *testing.B) {
 				began := cpu()
 				for b.Loop() {
-					r, err := querytest.RunSearch(b.Context(), []columnar.Source{src}, search.Request{Query: `{ span.tag = "tag-7" }`, Limit: 1 << 17})
+					r, err := querytest.RunSearch(b.Context(), []columnar.Source{src},
+						search.Request{Query: `{ span.tag = "tag-7" }`, Limit: 1 << 17})
 					if err != nil || len(r.Traces) == 0 {
 						b.Fatalf("%+v, %v", r, err)
 					}

@@ -188,7 +188,8 @@ func TestAServerFindsItsClientInACrowdedTrace(t *testing.T) {
 
 func searchAll(t *testing.T, sources ...columnar.Source) *search.Result {
 	t.Helper()
-	res, err := querytest.RunSearch(t.Context(), sources, search.Request{Query: "{ }", Limit: 10, SpansPerSet: 100, SpanKeys: true})
+	res, err := querytest.RunSearch(t.Context(), sources, search.Request{Query: "{ }", Limit: 10, SpansPerSet: 100,
+		SpanKeys: true})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -246,7 +246,8 @@ func TestCompareUnlistedKeys(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got, want := strings.Join(gap.Texts(r.Partial), "; "), "the spans have more than 50000 keys"; !strings.Contains(got, want) {
+	if got, want := strings.Join(gap.Texts(r.Partial),
+		"; "), "the spans have more than 50000 keys"; !strings.Contains(got, want) {
 		t.Errorf("got the gaps %q, want %q", got, want)
 	}
 }

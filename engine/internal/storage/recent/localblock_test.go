@@ -65,7 +65,8 @@ func TestAClosedBlockThatCannotBeOpenedIsAGap(t *testing.T) {
 	if err := os.Truncate(filepath.Join(dir, block.DataName), 10); err != nil {
 		t.Fatal(err)
 	}
-	r, err := executor.NewQuery(&query.Request{Tenant: "a", TraceID: &trace.ID{1}}, nil, s.Sources("a", nil)).Run(t.Context(), 1)
+	r, err := executor.NewQuery(&query.Request{Tenant: "a", TraceID: &trace.ID{1}}, nil,
+		s.Sources("a", nil)).Run(t.Context(), 1)
 	if err != nil || len(r.Gaps()) != 1 || !strings.Contains(gap.Texts(r.Gaps())[0], filepath.Base(dir)) {
 		t.Errorf("got the response %+v and the error %v, want one gap that names the block", r, err)
 	}

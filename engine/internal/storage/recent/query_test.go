@@ -72,7 +72,8 @@ func BenchmarkQuery(b *testing.B) {
 			best := time.Duration(1 << 62)
 			for range 5 {
 				start := time.Now()
-				if _, err := querytest.RunMetrics(b.Context(), sources, metrics.Request{Query: q, Start: meta.Start.UnixNano(), End: meta.End.UnixNano(), Step: int64(15 * time.Second)}); err != nil {
+				if _, err := querytest.RunMetrics(b.Context(), sources, metrics.Request{Query: q, Start: meta.Start.UnixNano(),
+					End: meta.End.UnixNano(), Step: int64(15 * time.Second)}); err != nil {
 					b.Fatal(err)
 				}
 				best = min(best, time.Since(start))

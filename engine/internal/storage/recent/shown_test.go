@@ -45,7 +45,8 @@ func TestFewSpansAreShownWithTheirParents(t *testing.T) {
 	dir := t.TempDir()
 	whole := sealed(t, dir, h.snapshot(), block.WriterOptions{GroupRows: 2000})
 	places := map[string]columnar.Source{"head": one{newSegment(h.snapshot(), 1, h.summarize(h.snapshot()))}, "block": whole, "uncached": uncached(t, dir, whole)}
-	all, err := querytest.RunSearch(t.Context(), []columnar.Source{mem}, search.Request{Query: "{ span:parentID != nil }", Limit: 1000, SpansPerSet: 100})
+	all, err := querytest.RunSearch(t.Context(), []columnar.Source{mem},
+		search.Request{Query: "{ span:parentID != nil }", Limit: 1000, SpansPerSet: 100})
 	if err != nil || len(all.Traces) < 20 {
 		t.Fatal(len(all.Traces), err)
 	}

@@ -39,7 +39,8 @@ func TestSlowestTracesSkipRowGroups(t *testing.T) {
 	}
 	for _, filter := range []string{`{ duration > 1ms }`, `{ name = "b" }`, `{ duration < 500ms }`} {
 		run := func(sources []columnar.Source) []search.Trace {
-			found, err := querytest.RunSearch(t.Context(), sources, search.Request{Query: filter + ` with (order="slowest")`, Limit: 7})
+			found, err := querytest.RunSearch(t.Context(), sources,
+				search.Request{Query: filter + ` with (order="slowest")`, Limit: 7})
 			if err != nil {
 				t.Fatal(err)
 			}

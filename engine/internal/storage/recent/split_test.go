@@ -246,7 +246,8 @@ func TestSpanWhoseEndOverflowsIsFoundAtItsStart(t *testing.T) {
 	}
 	for _, source := range []columnar.Source{head, sealed(t, t.TempDir(), columns, block.WriterOptions{})} {
 		req := search.Request{Query: "{ }", Start: 2e18 - 1, End: 2e18 + 1}
-		if found, err := querytest.RunSearch(t.Context(), []columnar.Source{source}, req); err != nil || len(found.Traces) != 1 {
+		if found, err := querytest.RunSearch(t.Context(), []columnar.Source{source}, req); err != nil ||
+			len(found.Traces) != 1 {
 			t.Errorf("%T: got %+v and the error %v, want one trace", source, found, err)
 		}
 	}

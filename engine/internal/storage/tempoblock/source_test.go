@@ -173,7 +173,8 @@ func TestResultsEqualThoseOfConvertedBlocks(t *testing.T) {
 func bytesRead(t *testing.T, b bucket.Bucket, m *block.Meta, q string) int64 {
 	var meter columnar.Meter
 	open := inPlace(t, b, m, block.NewCache(64<<20), false)
-	must(executor.NewQuery(&query.Request{Search: &search.Request{Query: q}}, nil, []columnar.Source{open}).Run(columnar.WithMeter(t.Context(), &meter), 1))
+	must(executor.NewQuery(&query.Request{Search: &search.Request{Query: q}}, nil,
+		[]columnar.Source{open}).Run(columnar.WithMeter(t.Context(), &meter), 1))
 	n, _ := meter.Total()
 	return n
 }
@@ -212,7 +213,8 @@ func TestServicesAreReadWithoutResources(t *testing.T) {
 			messages = append(messages, m.Append(nil))
 		}
 		b := must(local.Open(t.TempDir()))
-		m := tempoblock.UploadOTLP(t, b, tempotest.Layout{Version: 4, GroupTraces: 20, PageBytes: 1 << 16, PageVersion: 2}, "t", "b", messages)
+		m := tempoblock.UploadOTLP(t, b, tempotest.Layout{Version: 4, GroupTraces: 20, PageBytes: 1 << 16, PageVersion: 2},
+			"t", "b", messages)
 		for _, req := range []*query.Request{
 			{Search: &search.Request{Query: `{ resource.service.name = 7 || .service.name = "db" }`, Limit: 100}},
 			{Search: &search.Request{Query: `{ resource.service.name != nil && resource.noise != "" }`, Limit: 100}},
@@ -308,7 +310,8 @@ func TestLookupReadsFewPages(t *testing.T) {
 		one.AddSpan(&trace.Span{TraceID: trace.ID{1, byte(i)}, SpanID: trace.SpanID{1}, StatusMessage: hex.AppendEncode(nil, text)})
 		messages = append(messages, one.Append(nil))
 	}
-	m := tempoblock.UploadOTLP(t, b, tempotest.Layout{Version: 4, GroupTraces: 256, PageBytes: 8 << 10, PageVersion: 2}, "t", "b", messages)
+	m := tempoblock.UploadOTLP(t, b, tempotest.Layout{Version: 4, GroupTraces: 256, PageBytes: 8 << 10, PageVersion: 2},
+		"t", "b", messages)
 	open := inPlace(t, b, m, block.NewCache(1<<20), false)
 	for _, i := range []byte{0, 3, 4, 100, 255} {
 		var meter columnar.Meter

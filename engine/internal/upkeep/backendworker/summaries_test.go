@@ -157,7 +157,8 @@ func TestBlockAroundAnHourKeepsItsSummary(t *testing.T) {
 
 func TestNewReaderFindsSummariesThatTheIndexLacks(t *testing.T) {
 	s := newReplicated(t)
-	err := catalog.PutIndex(t.Context(), s.b, catalog.Index{Tenant: "t", Built: s.now, Blocks: s.reader.Blocks("t")}) // as earlier releases do
+	err := catalog.PutIndex(t.Context(), s.b, catalog.Index{Tenant: "t", Built: s.now,
+		Blocks: s.reader.Blocks("t")}) // as earlier releases do
 	s.reader = s.catalog()
 	s.refresh()
 	if opened := s.count("after an upgrade"); err != nil || opened > 0 {

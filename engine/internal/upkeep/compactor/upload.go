@@ -13,8 +13,8 @@ import (
 	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
-// UploadWithout is [block.Upload] without some traces, whose IDs must ascend. dir is the folder <tenant>/<id> of a local
-// bucket. The block keeps its ID, by which queries tell that a replica and the bucket have the same spans.
+// UploadWithout is [block.Upload] without some traces, whose IDs must ascend. dir is the folder <tenant>/<id> of a
+// local bucket. The block keeps its ID, by which queries tell that a replica and the bucket have the same spans.
 //
 // A block that is damaged is uploaded as it is, so that its sound pages are not lost. The backend worker then counts it
 // as pending.
@@ -41,7 +41,9 @@ func UploadWithout(ctx context.Context, b bucket.Bucket, dir string, m *block.Me
 }
 
 // rewriteWithout writes the block without the traces below scratch. It returns nil if the block has none of them.
-func rewriteWithout(ctx context.Context, dir string, m *block.Meta, without []trace.ID, scratch string) (*block.Meta, error) {
+func rewriteWithout(
+	ctx context.Context, dir string, m *block.Meta, without []trace.ID, scratch string,
+) (*block.Meta, error) {
 	folder, err := local.OpenExisting(filepath.Dir(filepath.Dir(dir)))
 	if err != nil {
 		return nil, err
