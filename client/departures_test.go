@@ -13,6 +13,7 @@ import (
 	"github.com/ringctl/ringctl/client/clienttest"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/kv/etcdkv"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
@@ -80,7 +81,8 @@ func TestAPodOutsideOfTheRingCounts(t *testing.T) {
 		"ingester-b-x1": "yes",
 		"compactor-0":   "yes",
 	} {
-		s := model.Build(&gossip.View{At: time.Now(), Pairs: []gossip.Pair{{Key: ingester, Codec: ring.Codec, Value: ring.EncodeValue(d)}}},
+		s := model.Build(&gossip.View{At: time.Now(), Pairs: []wire.Pair{{Key: ingester, Codec: ring.Codec,
+			Value: ring.EncodeValue(d)}}},
 			model.Options{Probes: probes, ReplicationFactor: 3, ZoneAware: new(true), HeartbeatTimeout: time.Hour,
 				Pods: append(pods[:3:3], model.Pod{Name: pod, Status: "CrashLoopBackOff"})})
 		if got := answer(t, []*model.Snapshot{s}, "ingester-a-0"); !strings.Contains(got, want) {

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
@@ -203,7 +203,7 @@ func (r *planViews) forgetStep(target *model.Ring, id string) (Step, []Check) {
 	tomb.State, tomb.Tokens, tomb.Timestamp = ring.Left, nil, max(r.Now.Unix(), e.Timestamp)
 	s.After = "LEFT, no tokens, dated " + s.Written.Format(time.RFC3339)
 	s.removed = model.RawRing(&ring.Desc{Instances: map[string]ring.Instance{id: tomb}})
-	s.pair = gossip.Pair{Key: model.Raw(target.Key), Codec: ring.Codec, Value: ring.EncodeValue(s.removed)}
+	s.pair = wire.Pair{Key: model.Raw(target.Key), Codec: ring.Codec, Value: ring.EncodeValue(s.removed)}
 	return s, checks
 }
 

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 )
 
@@ -240,8 +240,8 @@ func (r *planViews) ownerStep(p *Plan, target *model.PartitionRing, id string) (
 	return s, nil
 }
 
-func partitionPair(key string, d *partition.Desc) gossip.Pair {
-	return gossip.Pair{Key: model.Raw(key), Codec: partition.Codec, Value: partition.EncodeValue(model.RawPartitions(d))}
+func partitionPair(key string, d *partition.Desc) wire.Pair {
+	return wire.Pair{Key: model.Raw(key), Codec: partition.Codec, Value: partition.EncodeValue(model.RawPartitions(d))}
 }
 
 func hasPartition(s *model.Snapshot, key string, id int32, want *partition.Partition) (string, bool) {

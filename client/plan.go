@@ -7,7 +7,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/internal/source"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
@@ -110,7 +110,7 @@ type Plan struct {
 }
 
 // changes returns the messages that carry out the steps.
-func (p *Plan) changes() (out []gossip.Pair) {
+func (p *Plan) changes() (out []wire.Pair) {
 	steps := slices.DeleteFunc(slices.Clone(p.Steps), func(s Step) bool { return s.Skip || s.ofDisk })
 	for len(steps) > 0 {
 		pair, n := steps[0].pair, 0
@@ -152,7 +152,7 @@ type Step struct {
 	process string // the instance that the entry belongs to, in a plan that changes several rings
 
 	ofDisk  bool // it forgets an absent disk, and writes no entry
-	pair    gossip.Pair
+	pair    wire.Pair
 	removed *ring.Desc // the value of pair, if that is the tombstone of an instance
 	done    func(*model.Snapshot) (string, bool)
 }

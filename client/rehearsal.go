@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
@@ -21,14 +21,14 @@ func (c *Client) readAfter(ctx context.Context, earlier *Plan) (*planViews, erro
 		return r, err
 	}
 	r.after = earlier
-	byKey := map[string][]gossip.Pair{}
+	byKey := map[string][]wire.Pair{}
 	for p := earlier; p != nil; p = p.after { // the entries have timestamps, so their order does not matter
 		for _, change := range p.changes() {
 			byKey[change.Key] = append(byKey[change.Key], change)
 		}
 	}
 	for n, v := range r.All {
-		var changed []gossip.Pair
+		var changed []wire.Pair
 		for key, changes := range byKey {
 			pair, err := merged(v, model.Printable(key), changes)
 			if err != nil {
@@ -42,8 +42,8 @@ func (c *Client) readAfter(ctx context.Context, earlier *Plan) (*planViews, erro
 }
 
 // merged returns the value that a key would have in a view after some changes.
-func merged(v *model.Snapshot, key string, changes []gossip.Pair) (gossip.Pair, error) {
-	out := gossip.Pair{Key: key, Codec: changes[0].Codec}
+func merged(v *model.Snapshot, key string, changes []wire.Pair) (wire.Pair, error) {
+	out := wire.Pair{Key: key, Codec: changes[0].Codec}
 	instances, partitions := ring.NewDesc(), partition.NewDesc()
 	if d := v.Desc(key); d != nil {
 		instances = model.RawRing(d).Clone()

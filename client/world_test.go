@@ -10,6 +10,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
@@ -135,9 +136,9 @@ func (w *world) snapshot() *model.Snapshot {
 	if len(w.leased) > 0 {
 		probes.Leases = []model.Lease{{ID: "l", Holder: "other", Instances: w.leased}}
 	}
-	v := &gossip.View{At: worldTime, Pairs: []gossip.Pair{{Key: w.key, Codec: ring.Codec, Value: ring.EncodeValue(d)}}}
+	v := &gossip.View{At: worldTime, Pairs: []wire.Pair{{Key: w.key, Codec: ring.Codec, Value: ring.EncodeValue(d)}}}
 	if w.partitionKey != "" {
-		v.Pairs = append(v.Pairs, gossip.Pair{Key: w.partitionKey, Codec: partition.Codec, Value: w.encodePartitions()})
+		v.Pairs = append(v.Pairs, wire.Pair{Key: w.partitionKey, Codec: partition.Codec, Value: w.encodePartitions()})
 	}
 	return model.Build(v, model.Options{Probes: probes})
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
@@ -28,7 +29,8 @@ func TestForgetAtDskit(t *testing.T) {
 		d.Instances[id] = ring.Instance{ID: id, Addr: "127.0.0.1:0", Timestamp: at, RegisteredTimestamp: at,
 			Tokens: []uint32{token}}
 		for _, addr := range seeds {
-			if err := (gossip.Dialer{Label: "c"}).Send(t.Context(), addr, gossip.Pair{Key: ringKey, Codec: ring.Codec, Value: ring.EncodeValue(d)}); err != nil {
+			if err := (gossip.Dialer{Label: "c"}).Send(t.Context(), addr,
+				wire.Pair{Key: ringKey, Codec: ring.Codec, Value: ring.EncodeValue(d)}); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/kv"
 	"github.com/ringctl/ringctl/internal/cluster/kv/gossipkv"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
@@ -275,7 +276,8 @@ func observe(t *testing.T, p *peer, s security, files gossip.TLS, addr string, o
 	}
 	one := ring.NewDesc()
 	one.Instances["sent"] = ring.Instance{ID: "sent", Timestamp: time.Now().Unix(), Tokens: []uint32{77}}
-	if err := d.Send(t.Context(), addr, gossip.Pair{Key: ringKey, Codec: ring.Codec, Value: ring.EncodeValue(one)}); err != nil {
+	if err := d.Send(t.Context(), addr, wire.Pair{Key: ringKey, Codec: ring.Codec,
+		Value: ring.EncodeValue(one)}); err != nil {
 		t.Fatal(err)
 	}
 	same(t, p, []string{"d1", "d2"}, []*member{o}, 1)

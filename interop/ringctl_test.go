@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
@@ -139,7 +140,8 @@ func (f *fleet) register(t *testing.T, d gossip.Dialer, i ring.Instance) {
 		if f.procs[i] == nil {
 			continue
 		}
-		if err := d.Send(t.Context(), addr, gossip.Pair{Key: ringKey, Codec: ring.Codec, Value: ring.EncodeValue(desc)}); err != nil {
+		if err := d.Send(t.Context(), addr, wire.Pair{Key: ringKey, Codec: ring.Codec,
+			Value: ring.EncodeValue(desc)}); err != nil {
 			t.Fatal(err)
 		}
 	}

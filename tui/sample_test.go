@@ -15,6 +15,7 @@ import (
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/tui/screen"
@@ -140,7 +141,7 @@ func b2i(b bool) int64 {
 
 func (s sample) snapshot() *model.Snapshot {
 	stores, parts := s.stores()
-	v := &gossip.View{At: s.now, From: nodeAddr(s.from), Pairs: []gossip.Pair{
+	v := &gossip.View{At: s.now, From: nodeAddr(s.from), Pairs: []wire.Pair{
 		{Key: "collectors/ring", Codec: ring.Codec, Value: ring.EncodeValue(s.ingesters())},
 		{Key: "collectors/distributor", Codec: ring.Codec, Value: ring.EncodeValue(s.workers("distributor", 3))},
 		{Key: "collectors/backend-worker", Codec: ring.Codec, Value: ring.EncodeValue(s.workers("backend-worker", 2))},
@@ -148,19 +149,19 @@ func (s sample) snapshot() *model.Snapshot {
 		{Key: "collectors/livestore-partitions", Codec: partition.Codec, Value: partition.EncodeValue(parts)},
 	}}
 	if !s.healthy {
-		v.Pairs = append(v.Pairs, gossip.Pair{Key: "collectors/notes", Codec: "text", Value: []byte("hello")})
+		v.Pairs = append(v.Pairs, wire.Pair{Key: "collectors/notes", Codec: "text", Value: []byte("hello")})
 	}
 	for i := range s.members {
-		n := gossip.Node{Name: s.id(i), Addr: nodeAddr(i)}
+		n := wire.Node{Name: s.id(i), Addr: nodeAddr(i)}
 		if slices.Contains(s.dead, i) {
-			n.State = gossip.NodeDead
+			n.State = wire.NodeDead
 		}
 		v.Nodes = append(v.Nodes, n)
 	}
 	for _, d := range []*ring.Desc{s.workers("distributor", 3), s.workers("backend-worker", 2), stores} {
 		for _, id := range d.EntryNames() {
 			host, _, _ := strings.Cut(d.Instances[id].Addr, ":")
-			v.Nodes = append(v.Nodes, gossip.Node{Name: id, Addr: host + ":7946"})
+			v.Nodes = append(v.Nodes, wire.Node{Name: id, Addr: host + ":7946"})
 		}
 	}
 	return plainWords(model.Build(v, model.Options{Now: s.now, Mode: model.Observe, Probes: s.probes}))

@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/kv/gossipkv"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
@@ -230,16 +231,16 @@ func (c *Cluster) node(name string) *node {
 
 // Put merges a ring into the named nodes, or into all.
 func (c *Cluster) Put(key string, d *ring.Desc, names ...string) error {
-	return c.PutPair(gossip.Pair{Key: key, Codec: ring.Codec, Value: ring.EncodeValue(d)}, names...)
+	return c.PutPair(wire.Pair{Key: key, Codec: ring.Codec, Value: ring.EncodeValue(d)}, names...)
 }
 
 // PutPartitions merges a partition ring into the named nodes, or into all.
 func (c *Cluster) PutPartitions(key string, d *partition.Desc, names ...string) error {
-	return c.PutPair(gossip.Pair{Key: key, Codec: partition.Codec, Value: partition.EncodeValue(d)}, names...)
+	return c.PutPair(wire.Pair{Key: key, Codec: partition.Codec, Value: partition.EncodeValue(d)}, names...)
 }
 
 // PutPair merges any pair into the named nodes, or into all.
-func (c *Cluster) PutPair(p gossip.Pair, names ...string) error {
+func (c *Cluster) PutPair(p wire.Pair, names ...string) error {
 	for _, n := range c.nodes {
 		if n.dead || len(names) > 0 && !slices.Contains(names, n.name) {
 			continue

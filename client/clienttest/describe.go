@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
@@ -40,7 +40,7 @@ func (c *Cluster) serveCalls(n *node) {
 }
 
 // decode returns the ring in a pair, or nil. Hundreds of nodes with the same ring share one result.
-func (c *Cluster) decode(p gossip.Pair) *ring.Desc {
+func (c *Cluster) decode(p wire.Pair) *ring.Desc {
 	if p.Codec != ring.Codec {
 		return nil
 	}

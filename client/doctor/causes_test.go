@@ -14,6 +14,7 @@ import (
 	"github.com/ringctl/ringctl/client/doctor"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 	"github.com/ringctl/ringctl/internal/testing/script"
@@ -45,7 +46,7 @@ func viewOf(all []process, from int) *model.Snapshot {
 	rings := map[string]*ring.Desc{"ingester": ring.NewDesc(), "distributor": ring.NewDesc(), "querier": ring.NewDesc()}
 	tokens := clienttest.Ring("any", len(all), 64, now)
 	for n, p := range all {
-		node := gossip.Node{Name: p.id, Addr: fmt.Sprintf("10.0.0.%d:7946", n), Meta: gossip.Meta{Instance: p.id}}
+		node := wire.Node{Name: p.id, Addr: fmt.Sprintf("10.0.0.%d:7946", n), Meta: wire.Meta{Instance: p.id}}
 		entry := tokens.Instances[fmt.Sprint("any-", n)]
 		entry.ID, entry.Zone, entry.Addr = p.id, p.zone, fmt.Sprintf("10.0.0.%d:9095", n)
 		report := &ringapi.Node{WritePaths: []string{"replicated"}}
@@ -107,7 +108,7 @@ func viewOf(all []process, from int) *model.Snapshot {
 	for name, d := range rings {
 		key := "collectors/" + strings.Replace(name, "ingester", "ring", 1)
 		if len(d.Instances) > 0 {
-			v.Pairs = append(v.Pairs, gossip.Pair{Key: key, Codec: ring.Codec, Value: ring.EncodeValue(d)})
+			v.Pairs = append(v.Pairs, wire.Pair{Key: key, Codec: ring.Codec, Value: ring.EncodeValue(d)})
 		}
 	}
 	return model.Build(v, o)

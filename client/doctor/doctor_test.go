@@ -13,6 +13,7 @@ import (
 	"github.com/ringctl/ringctl/client/doctor"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
@@ -25,8 +26,8 @@ type cluster struct {
 	ingesters  *ring.Desc
 	liveStores *ring.Desc
 	partitions *partition.Desc
-	nodes      []gossip.Node
-	pairs      []gossip.Pair // further ones
+	nodes      []wire.Node
+	pairs      []wire.Pair // further ones
 	label      string
 	deleted    bool
 	options    model.Options
@@ -40,22 +41,22 @@ func healthy(t *testing.T) *cluster {
 		t.Fatal(err)
 	}
 	for n := range 6 {
-		c.nodes = append(c.nodes, gossip.Node{Name: fmt.Sprintf("ingester-%d", n), Addr: fmt.Sprintf("10.0.0.%d:7946", n+1)})
+		c.nodes = append(c.nodes, wire.Node{Name: fmt.Sprintf("ingester-%d", n), Addr: fmt.Sprintf("10.0.0.%d:7946", n+1)})
 	}
 	for n := range 4 {
-		c.nodes = append(c.nodes, gossip.Node{Name: fmt.Sprintf("live-store-%d", n), Addr: fmt.Sprintf("10.0.1.%d:7946", n+1)})
+		c.nodes = append(c.nodes, wire.Node{Name: fmt.Sprintf("live-store-%d", n), Addr: fmt.Sprintf("10.0.1.%d:7946", n+1)})
 	}
 	return c
 }
 
 func (c *cluster) snapshot(from string) *model.Snapshot {
-	v := &gossip.View{From: from, At: now, Nodes: c.nodes, Pairs: append([]gossip.Pair{
+	v := &gossip.View{From: from, At: now, Nodes: c.nodes, Pairs: append([]wire.Pair{
 		{Key: "collectors/ring", Codec: ring.Codec, Value: ring.EncodeValue(c.ingesters), Deleted: c.deleted},
 		{Key: "collectors/live-store", Codec: ring.Codec, Value: ring.EncodeValue(c.liveStores)},
 	}, c.pairs...)}
 	if c.partitions != nil {
 		value := partition.EncodeValue(c.partitions)
-		v.Pairs = append(v.Pairs, gossip.Pair{Key: "collectors/livestore-partitions", Codec: partition.Codec, Value: value})
+		v.Pairs = append(v.Pairs, wire.Pair{Key: "collectors/livestore-partitions", Codec: partition.Codec, Value: value})
 	}
 	o := c.options
 	o.Label, o.Mode = c.label, model.Observe
@@ -97,7 +98,7 @@ var cases = map[string]struct {
 	}},
 	"elected-failed": {"", func(c *cluster) {
 		d := clienttest.Ring("scheduler", 1, 1, now)
-		c.pairs = append(c.pairs, gossip.Pair{Key: "collectors/scheduler", Codec: ring.Codec,
+		c.pairs = append(c.pairs, wire.Pair{Key: "collectors/scheduler", Codec: ring.Codec,
 			Value: ring.EncodeValue(clienttest.Edit(d, "scheduler-0", clienttest.HeartbeatAge(now, time.Hour)))})
 	}},
 	"unhealthy-member": {"ingester-3", func(c *cluster) { c.edit("ingester-3", clienttest.HeartbeatAge(now, time.Hour)) }},
@@ -158,20 +159,21 @@ var cases = map[string]struct {
 	}},
 	"ring-deleted": {"", func(c *cluster) { c.deleted = true }},
 	"foreign-keys": {"", func(c *cluster) {
-		c.pairs = append(c.pairs, gossip.Pair{Key: "collectors/index-gateway", Codec: ring.Codec, Value: ring.EncodeValue(clienttest.Ring("loki", 1, 1, now))})
+		c.pairs = append(c.pairs, wire.Pair{Key: "collectors/index-gateway", Codec: ring.Codec,
+			Value: ring.EncodeValue(clienttest.Ring("loki", 1, 1, now))})
 	}},
 	"unauthenticated": {"", func(c *cluster) {
 		c.options.Config = model.ServerConfig{"tls": map[string]any{"nodes_authenticated": false}}
 	}},
 	"unlabelled": {"", func(c *cluster) { c.label = "" }},
 	"undecodable": {"", func(c *cluster) {
-		c.pairs = append(c.pairs, gossip.Pair{Key: "collectors/compactor", Codec: ring.Codec, Value: []byte("\xff\xff")})
+		c.pairs = append(c.pairs, wire.Pair{Key: "collectors/compactor", Codec: ring.Codec, Value: []byte("\xff\xff")})
 	}},
 	"state-bloat": {"", func(c *cluster) {
-		c.pairs = append(c.pairs, gossip.Pair{Key: "blob", Codec: "blob", Value: make([]byte, 11<<20)})
+		c.pairs = append(c.pairs, wire.Pair{Key: "blob", Codec: "blob", Value: make([]byte, 11<<20)})
 	}},
 	"gossip-not-alive": {"querier-0", func(c *cluster) {
-		c.nodes = append(c.nodes, gossip.Node{Name: "querier-0", Addr: "10.0.0.9:7946", State: gossip.NodeDead})
+		c.nodes = append(c.nodes, wire.Node{Name: "querier-0", Addr: "10.0.0.9:7946", State: wire.NodeDead})
 	}},
 	"unknown-health": {"ingester-4", func(c *cluster) { c.nodes = slices.Delete(c.nodes, 4, 6) }},
 	"no-active-partition": {"", func(c *cluster) {
@@ -370,7 +372,8 @@ func TestTempodIsDetected(t *testing.T) {
 		c := healthy(t)
 		cases["partition-inactive-ownerless"].break_(c)
 		if product == "tempod" {
-			c.pairs = append(c.pairs, gossip.Pair{Key: "collectors/querier", Codec: ring.Codec, Value: ring.EncodeValue(clienttest.Ring("querier", 1, 0, now, "a"))})
+			c.pairs = append(c.pairs, wire.Pair{Key: "collectors/querier", Codec: ring.Codec,
+				Value: ring.EncodeValue(clienttest.Ring("querier", 1, 0, now, "a"))})
 		}
 		s := c.snapshot("10.0.0.1:7946")
 		r := s.PartitionRings[0]
@@ -394,7 +397,7 @@ var zoneB = map[string]func(*cluster){
 		for _, id := range []string{"live-store-1", "live-store-3"} {
 			clienttest.Edit(c.liveStores, id, clienttest.HeartbeatAge(now, 330*time.Second))
 		}
-		c.nodes[1].State, c.nodes[4].State = gossip.NodeSuspect, gossip.NodeDead
+		c.nodes[1].State, c.nodes[4].State = wire.NodeSuspect, wire.NodeDead
 	},
 	"leaving": func(c *cluster) {
 		c.edit("ingester-1", func(i *ring.Instance) { i.State = ring.Leaving })
@@ -462,12 +465,12 @@ func TestRestartedUnderAnotherName(t *testing.T) {
 	for i := range c.nodes {
 		c.nodes[i].Name += "-0123abcd"
 	}
-	old := gossip.Node{Name: "ingester-2-89ef4567", Addr: "10.0.0.33:7946", State: gossip.NodeDead}
+	old := wire.Node{Name: "ingester-2-89ef4567", Addr: "10.0.0.33:7946", State: wire.NodeDead}
 	c.nodes = append(c.nodes, old)
 	if found := doctor.Diagnose([]*model.Snapshot{c.snapshot("10.0.0.1:7946")}, doctor.Options{}); len(found) > 0 {
 		t.Errorf("%+v", found)
 	}
-	c.nodes[2].State = gossip.NodeSuspect
+	c.nodes[2].State = wire.NodeSuspect
 	if found := doctor.Diagnose([]*model.Snapshot{c.snapshot("10.0.0.1:7946")}, doctor.Options{}); len(found) != 1 {
 		t.Errorf("no node runs under that name any more: %+v", found)
 	}

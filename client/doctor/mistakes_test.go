@@ -9,7 +9,7 @@ import (
 	"github.com/ringctl/ringctl/client/clienttest"
 	"github.com/ringctl/ringctl/client/doctor"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
@@ -33,8 +33,8 @@ func (c *cluster) addDistributors(dead int) {
 		id := fmt.Sprint("distributor-", n)
 		d.Instances[id] = ring.Instance{ID: id, Addr: "10.0.2.1:9095", Timestamp: now.Unix() - 3600*int64(n)}
 	}
-	c.nodes = append(c.nodes, gossip.Node{Name: "distributor-0", Addr: "10.0.2.1:7946"})
-	c.pairs = append(c.pairs, gossip.Pair{Key: "collectors/distributor", Codec: ring.Codec, Value: ring.EncodeValue(d)})
+	c.nodes = append(c.nodes, wire.Node{Name: "distributor-0", Addr: "10.0.2.1:7946"})
+	c.pairs = append(c.pairs, wire.Pair{Key: "collectors/distributor", Codec: ring.Codec, Value: ring.EncodeValue(d)})
 }
 
 // folded returns the headline and the findings that a person reads, without those of the cluster before the mistake.
@@ -86,7 +86,7 @@ func TestOneProcessInManyRingsIsNoMajority(t *testing.T) {
 	for _, key := range []string{"distributor", "querier", "compactor"} {
 		d := clienttest.Ring("node", 3, 1, now)
 		clienttest.Edit(d, "node-2", clienttest.HeartbeatAge(now, -3*time.Minute))
-		c.pairs = append(c.pairs, gossip.Pair{Key: "collectors/" + key, Codec: ring.Codec, Value: ring.EncodeValue(d)})
+		c.pairs = append(c.pairs, wire.Pair{Key: "collectors/" + key, Codec: ring.Codec, Value: ring.EncodeValue(d)})
 	}
 	if got := folded(c, ""); strings.Count(got, "future-heartbeat") != 1 || strings.Contains(got, "clock-skew") {
 		t.Errorf("got\n%s\nwant one future-heartbeat, and no blame for this machine", got)

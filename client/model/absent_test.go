@@ -8,6 +8,7 @@ import (
 	"github.com/ringctl/ringctl/client/clienttest"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
@@ -15,7 +16,7 @@ func TestADistributorWithoutItsRingIsNotOK(t *testing.T) {
 	now := time.Unix(1_700_000_000, 0)
 	distributors := ring.EncodeValue(clienttest.Ring("distributor", 2, 1, now))
 	view := model.Build(&gossip.View{From: "10.0.0.1:7946", At: now,
-		Pairs: []gossip.Pair{{Key: "collectors/distributor", Codec: ring.Codec, Value: distributors}}}, model.Options{})
+		Pairs: []wire.Pair{{Key: "collectors/distributor", Codec: ring.Codec, Value: distributors}}}, model.Options{})
 	for store, want := range map[string]model.Verdict{"memberlist": model.Unknown, "inmemory": model.OK} {
 		settings := map[string]any{"ring": map[string]any{"kvstore": map[string]any{"store": store}}}
 		probes := &model.Probes{Processes: []*model.Process{{Product: "loki", Roles: []string{"distributor"},

@@ -8,6 +8,7 @@ import (
 	"github.com/ringctl/ringctl/client/clienttest"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
@@ -19,7 +20,7 @@ func TestOnlyAnInstanceItselfOverrulesTheDiskInAView(t *testing.T) {
 	ingesters := clienttest.Ring("ingester", 3, 1, now)
 	clienttest.Edit(ingesters, "ingester-0", func(i *ring.Instance) { i.Versions = ringapi.HolderMarks(&disk) })
 	view := model.Build(&gossip.View{From: "10.0.0.1:7946", At: now,
-		Pairs: []gossip.Pair{{Key: "collectors/ring", Codec: ring.Codec, Value: ring.EncodeValue(ingesters)}}},
+		Pairs: []wire.Pair{{Key: "collectors/ring", Codec: ring.Codec, Value: ring.EncodeValue(ingesters)}}},
 		model.Options{})
 	says := func(instance string, a ringapi.Absence) *model.Process {
 		return &model.Process{Instances: []string{instance}, Report: &ringapi.Node{Absent: []ringapi.Absence{a}}}

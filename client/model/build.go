@@ -7,6 +7,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/internal/rules/nodematch"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 )
 
 // Options control how a view is judged.
@@ -78,7 +79,7 @@ func Build(v *gossip.View, o Options) *Snapshot {
 		s.Unauthenticated = s.Unauthenticated || p.Config.acceptsAnyNode()
 	}
 	s.ClockSkew = c.clockSkew(o.Now)
-	status := func(n *gossip.Node) nodematch.Status { return statusOf(n, failed) }
+	status := func(n *wire.Node) nodematch.Status { return statusOf(n, failed) }
 	nodes := &nodeIndex{nodematch.NewIndex(v.Nodes, status, c.rings), newPodIndex(o.Pods)}
 	s.fillRings(keys, nodes, reuse)
 	s.linkNodes(nodes)
@@ -88,7 +89,7 @@ func Build(v *gossip.View, o Options) *Snapshot {
 }
 
 // failedNodes returns the nodes that could not be read or probed, by address.
-func (o *Options) failedNodes(nodes []gossip.Node) map[string]Contact {
+func (o *Options) failedNodes(nodes []wire.Node) map[string]Contact {
 	if o.Probes == nil || len(o.Probes.Failed) == 0 {
 		return o.Failed
 	}
@@ -117,8 +118,8 @@ func (s *Snapshot) nameAt(addr string) string {
 	return name
 }
 
-func roleName(m gossip.Meta) string {
-	if m.Role == gossip.RoleMember {
+func roleName(m wire.Meta) string {
+	if m.Role == wire.RoleMember {
 		return ""
 	}
 	return m.Role.String()

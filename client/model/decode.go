@@ -7,6 +7,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/internal/rules/escape"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/support/naming"
@@ -21,8 +22,8 @@ type Value struct {
 
 // contents holds the decoded values of a snapshot.
 type contents struct {
-	pairs      []gossip.Pair // without the values that are decoded
-	nodes      []gossip.Node
+	pairs      []wire.Pair // without the values that are decoded
+	nodes      []wire.Node
 	rings      map[string]*ring.Desc
 	partitions map[string]*partition.Desc
 	prints     map[string]Fingerprint // of the encoded values
@@ -40,7 +41,7 @@ func newContents(v *gossip.View, o Options) *contents {
 }
 
 // decode sorts the pairs into rings, partition rings and opaque keys, and returns all keys.
-func (s *Snapshot) decode(pairs []gossip.Pair, values map[string]Value, reuse reuse) []string {
+func (s *Snapshot) decode(pairs []wire.Pair, values map[string]Value, reuse reuse) []string {
 	var keys []string
 	for _, p := range pairs {
 		v, known := values[p.Key]

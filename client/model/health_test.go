@@ -11,20 +11,22 @@ import (
 	"github.com/ringctl/ringctl/client/clienttest"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // nodesOf returns a living node for each instance of a ring, named as usual: the id and a random suffix.
-func nodesOf(d *ring.Desc) []gossip.Node {
-	var out []gossip.Node
+func nodesOf(d *ring.Desc) []wire.Node {
+	var out []wire.Node
 	for n, id := range idsOf(d) {
-		out = append(out, gossip.Node{Name: id + "-0a1b2c3d", Addr: fmt.Sprintf("10.0.0.%d:7946", n+1)})
+		out = append(out, wire.Node{Name: id + "-0a1b2c3d", Addr: fmt.Sprintf("10.0.0.%d:7946", n+1)})
 	}
 	return out
 }
 
-func viewOf(d *ring.Desc, nodes []gossip.Node) *gossip.View {
-	return &gossip.View{From: "10.0.0.1:7946", At: noon, Nodes: nodes, Pairs: []gossip.Pair{{Key: ingester, Codec: ring.Codec, Value: ring.EncodeValue(d)}}}
+func viewOf(d *ring.Desc, nodes []wire.Node) *gossip.View {
+	return &gossip.View{From: "10.0.0.1:7946", At: noon, Nodes: nodes,
+		Pairs: []wire.Pair{{Key: ingester, Codec: ring.Codec, Value: ring.EncodeValue(d)}}}
 }
 
 // TestFreshHeartbeatIsNotEnough kills one of three ingesters in every way in which that is seen before its heartbeat times
@@ -39,11 +41,11 @@ func TestFreshHeartbeatIsNotEnough(t *testing.T) {
 		verdict  model.Verdict
 	}{
 		"nothing is wrong": {health: model.Healthy, evidence: "fresh heartbeat, node alive", verdict: model.OK},
-		"dead in gossip": {break_: func(v *gossip.View) { v.Nodes[2].State = gossip.NodeDead },
+		"dead in gossip": {break_: func(v *gossip.View) { v.Nodes[2].State = wire.NodeDead },
 			health: model.Unhealthy, evidence: "dead", verdict: model.Warning},
-		"left gossip, entry stayed": {break_: func(v *gossip.View) { v.Nodes[2].State = gossip.NodeLeft },
+		"left gossip, entry stayed": {break_: func(v *gossip.View) { v.Nodes[2].State = wire.NodeLeft },
 			health: model.Unhealthy, evidence: "left", verdict: model.Warning},
-		"suspected": {break_: func(v *gossip.View) { v.Nodes[2].State = gossip.NodeSuspect },
+		"suspected": {break_: func(v *gossip.View) { v.Nodes[2].State = wire.NodeSuspect },
 			health: model.HealthUnknown, evidence: "suspects", verdict: model.Warning},
 		"no longer listed": {break_: func(v *gossip.View) { v.Nodes = v.Nodes[:2] },
 			health: model.HealthUnknown, evidence: "no gossip node", verdict: model.Warning},
@@ -53,7 +55,7 @@ func TestFreshHeartbeatIsNotEnough(t *testing.T) {
 			health: model.HealthUnknown, evidence: "does not respond", verdict: model.Warning},
 		"restarted under another name": {break_: func(v *gossip.View) {
 			old := v.Nodes[2]
-			old.Name, old.State = victim+"-ffffffff", gossip.NodeDead
+			old.Name, old.State = victim+"-ffffffff", wire.NodeDead
 			v.Nodes = append(v.Nodes, old)
 		}, health: model.Healthy, evidence: "alive", verdict: model.OK},
 	}
@@ -87,14 +89,15 @@ func TestUnknownDecidesNothing(t *testing.T) {
 		d, o := randomRing(rng)
 		v := viewOf(d, nodesOf(d))
 		var down []string
-		keep := []gossip.Node{v.Nodes[0]}
+		keep := []wire.Node{v.Nodes[0]}
 		for _, n := range v.Nodes[1:] {
-			n.State = []gossip.NodeState{gossip.NodeAlive, gossip.NodeAlive, gossip.NodeAlive, gossip.NodeAlive, gossip.NodeSuspect, gossip.NodeDead, gossip.NodeLeft}[rng.IntN(7)]
+			n.State = []wire.NodeState{wire.NodeAlive, wire.NodeAlive, wire.NodeAlive, wire.NodeAlive, wire.NodeSuspect,
+				wire.NodeDead, wire.NodeLeft}[rng.IntN(7)]
 			listed := rng.IntN(8) > 0
 			if listed {
 				keep = append(keep, n)
 			}
-			if !listed || n.State != gossip.NodeAlive {
+			if !listed || n.State != wire.NodeAlive {
 				down = append(down, model.TrimNodeSuffix(n.Name))
 			}
 		}
@@ -124,7 +127,7 @@ func TestUnknownDecidesNothing(t *testing.T) {
 // have ended.
 func TestUnreachableViews(t *testing.T) {
 	d := clienttest.Ring("ingester", 6, 64, noon, "a", "b", "c")
-	nodes := append(nodesOf(d), gossip.Node{Name: "querier-0", Addr: "10.0.0.9:7946"})
+	nodes := append(nodesOf(d), wire.Node{Name: "querier-0", Addr: "10.0.0.9:7946"})
 	for contact, want := range map[model.Contact]bool{model.Refused: true, model.Unanswered: false, model.NoRoute: false} {
 		s := model.Build(viewOf(d, nodes), model.Options{}).WithFailed(map[string]model.Contact{"10.0.0.9:7946": contact})
 		for _, id := range []string{"ingester-0", "ingester-3"} {

@@ -8,6 +8,7 @@ import (
 	"github.com/ringctl/ringctl/client/clienttest"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 )
 
@@ -18,7 +19,8 @@ func TestLookupNamesEarlierPartitions(t *testing.T) {
 		t.Fatal(err)
 	}
 	lookup := func() model.Placement {
-		s := model.Build(&gossip.View{From: "x", At: noon, Pairs: []gossip.Pair{{Key: "collectors/livestore-partitions", Codec: partition.Codec, Value: partition.EncodeValue(d)}}}, model.Options{})
+		s := model.Build(&gossip.View{From: "x", At: noon, Pairs: []wire.Pair{{Key: "collectors/livestore-partitions",
+			Codec: partition.Codec, Value: partition.EncodeValue(d)}}}, model.Options{})
 		places, err := s.Lookup(model.LookupRequest{Key: 12345678})
 		if err != nil {
 			t.Fatal(err)

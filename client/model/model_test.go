@@ -10,6 +10,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
@@ -44,7 +45,8 @@ func randomRing(rng *rand.Rand) (*ring.Desc, model.Options) {
 }
 
 func snapshotOf(d *ring.Desc, o model.Options) *model.Snapshot {
-	return model.Build(&gossip.View{From: "x", At: o.Now, Pairs: []gossip.Pair{{Key: ingester, Codec: ring.Codec, Value: ring.EncodeValue(d)}}}, o)
+	return model.Build(&gossip.View{From: "x", At: o.Now, Pairs: []wire.Pair{{Key: ingester, Codec: ring.Codec,
+		Value: ring.EncodeValue(d)}}}, o)
 }
 
 // worksFor asks the ring itself, key by key: each token starts a new range.
@@ -213,7 +215,8 @@ func FuzzBuild(f *testing.F) {
 	f.Add("collectors/livestore-partitions", "partitionRingDesc", []byte("\x00"), noon.Unix())
 	f.Add("", "", []byte{}, int64(-1))
 	f.Fuzz(func(t *testing.T, key, codec string, value []byte, at int64) {
-		v := &gossip.View{From: "x", Pairs: []gossip.Pair{{Key: key, Codec: codec, Value: value}, {Key: "collectors/ring", Codec: ring.Codec, Value: ring.EncodeValue(d)}}}
+		v := &gossip.View{From: "x", Pairs: []wire.Pair{{Key: key, Codec: codec, Value: value},
+			{Key: "collectors/ring", Codec: ring.Codec, Value: ring.EncodeValue(d)}}}
 		s := model.Build(v, model.Options{Now: time.Unix(at%(1<<40), 0)})
 		_ = model.Compare(s, s, true, 0)
 		_ = model.Agreements([]*model.Snapshot{s})

@@ -2,7 +2,7 @@ package model
 
 import (
 	"github.com/ringctl/ringctl/client/internal/rules/nodematch"
-	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 )
 
 // nodeIndex finds the gossip node and the pod of a ring instance.
@@ -11,21 +11,21 @@ type nodeIndex struct {
 	pods podIndex
 }
 
-func statusOf(n *gossip.Node, failed map[string]Contact) nodematch.Status {
+func statusOf(n *wire.Node, failed map[string]Contact) nodematch.Status {
 	switch n.State {
-	case gossip.NodeDead:
+	case wire.NodeDead:
 		return nodematch.Dead
-	case gossip.NodeLeft:
+	case wire.NodeLeft:
 		return nodematch.Left
-	case gossip.NodeAlive, gossip.NodeSuspect: // failed connections say more
+	case wire.NodeAlive, wire.NodeSuspect: // failed connections say more
 	}
 	status, known := contactStatus[failed[n.Addr]]
 	switch {
-	case status == nodematch.Unanswered && n.State == gossip.NodeSuspect: // the cluster is the witness
+	case status == nodematch.Unanswered && n.State == wire.NodeSuspect: // the cluster is the witness
 		return nodematch.Unresponsive
 	case known:
 		return status
-	case n.State == gossip.NodeSuspect:
+	case n.State == wire.NodeSuspect:
 		return nodematch.Suspect
 	}
 	return nodematch.Alive

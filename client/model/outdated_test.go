@@ -8,6 +8,7 @@ import (
 	"github.com/ringctl/ringctl/client/clienttest"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
@@ -16,7 +17,7 @@ func TestStopsWaitForAReplicaWithOutdatedSpans(t *testing.T) {
 	now := time.Unix(1_700_000_000, 0)
 	ingesters := clienttest.Ring("ingester", 6, 3, now, "a", "b", "c") // ingester-0 and ingester-3 share a zone
 	view := model.Build(&gossip.View{From: "10.0.0.1:7946", At: now,
-		Pairs: []gossip.Pair{{Key: "collectors/ring", Codec: ring.Codec, Value: ring.EncodeValue(ingesters)}}},
+		Pairs: []wire.Pair{{Key: "collectors/ring", Codec: ring.Codec, Value: ring.EncodeValue(ingesters)}}},
 		model.Options{})
 	settings := model.ServerConfig{"ingester": map[string]any{"lifecycler": map[string]any{
 		"ring": map[string]any{"replication_factor": 3, "zone_awareness_enabled": true},

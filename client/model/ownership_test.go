@@ -9,6 +9,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
@@ -25,7 +26,7 @@ func TestEffectiveOwnership(t *testing.T) {
 		}
 		options := model.Options{ReplicationFactor: 1 + rng.IntN(4), ZoneAware: new(rng.IntN(2) == 0)}
 		build := func() *model.Ring {
-			pairs := []gossip.Pair{{Key: "collectors/ring", Codec: ring.Codec, Value: ring.EncodeValue(d)}}
+			pairs := []wire.Pair{{Key: "collectors/ring", Codec: ring.Codec, Value: ring.EncodeValue(d)}}
 			return &model.Build(&gossip.View{At: now, Pairs: pairs}, options).Rings[0]
 		}
 		healthy, dead := build(), d.Instances["i-0"]

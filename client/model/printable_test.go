@@ -10,6 +10,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
@@ -61,9 +62,10 @@ func TestHostileRing(t *testing.T) {
 	}
 	v := &gossip.View{From: "10.0.0.1:7946", At: noon}
 	for _, n := range hostileNames {
-		v.Nodes = append(v.Nodes, gossip.Node{Name: n, Addr: n, Meta: gossip.Meta{Zone: n}})
-		v.Pairs = append(v.Pairs, gossip.Pair{Key: "r/" + n, Codec: ring.Codec, Value: ring.EncodeValue(d)},
-			gossip.Pair{Key: "p/" + n, Codec: partition.Codec, Value: partition.EncodeValue(p)}, gossip.Pair{Key: n, Codec: n, Value: []byte(n)})
+		v.Nodes = append(v.Nodes, wire.Node{Name: n, Addr: n, Meta: wire.Meta{Zone: n}})
+		v.Pairs = append(v.Pairs, wire.Pair{Key: "r/" + n, Codec: ring.Codec, Value: ring.EncodeValue(d)},
+			wire.Pair{Key: "p/" + n, Codec: partition.Codec, Value: partition.EncodeValue(p)}, wire.Pair{Key: n, Codec: n,
+				Value: []byte(n)})
 	}
 	s := model.Build(v, model.Options{})
 	text, err := json.Marshal(s)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
@@ -66,9 +67,9 @@ func TestProfiles(t *testing.T) {
 					d.Instances[id] = inst
 				}
 				value := ring.EncodeValue(d)
-				pairs := []gossip.Pair{{Key: c.key, Codec: ring.Codec, Value: value}}
+				pairs := []wire.Pair{{Key: c.key, Codec: ring.Codec, Value: value}}
 				if other := products[c.product]; other != c.key {
-					pairs = append(pairs, gossip.Pair{Key: other, Codec: ring.Codec, Value: value})
+					pairs = append(pairs, wire.Pair{Key: other, Codec: ring.Codec, Value: value})
 				}
 				o := model.Options{Now: noon}
 				if c.product == "cortex" {

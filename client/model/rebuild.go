@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 )
 
 // WithFailed returns the snapshot judged again, with the knowledge that the nodes at these addresses could not be
@@ -17,7 +18,7 @@ func (s *Snapshot) WithFailed(failed map[string]Contact) *Snapshot {
 
 // WithProbes returns the views judged again with the responses of the processes, the nodes that could not be read,
 // and the rings of other stores. These replace gossiped rings with the same key.
-func WithProbes(views []*Snapshot, probes *Probes, failed map[string]Contact, external []gossip.Pair) []*Snapshot {
+func WithProbes(views []*Snapshot, probes *Probes, failed map[string]Contact, external []wire.Pair) []*Snapshot {
 	out := make([]*Snapshot, len(views))
 	alike := map[string]*Snapshot{} // the latest result with the same entries, from which the most can be reused
 	for i, v := range views {
@@ -32,7 +33,7 @@ func WithProbes(views []*Snapshot, probes *Probes, failed map[string]Contact, ex
 }
 
 func (s *Snapshot) rebuild(
-	previous *Snapshot, probes *Probes, failed map[string]Contact, external []gossip.Pair,
+	previous *Snapshot, probes *Probes, failed map[string]Contact, external []wire.Pair,
 ) *Snapshot {
 	c := s.contents
 	o := c.options
@@ -48,7 +49,7 @@ func (s *Snapshot) rebuild(
 	}
 	pairs, prints := slices.Clone(c.pairs), maps.Clone(c.prints)
 	for _, e := range external {
-		pairs = append(slices.DeleteFunc(pairs, func(p gossip.Pair) bool { return p.Key == e.Key }), e)
+		pairs = append(slices.DeleteFunc(pairs, func(p wire.Pair) bool { return p.Key == e.Key }), e)
 		delete(o.Values, e.Key)
 		delete(prints, e.Key)
 	}

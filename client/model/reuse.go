@@ -5,7 +5,7 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
@@ -29,7 +29,7 @@ func FingerprintOf(value []byte) Fingerprint {
 }
 
 // decode decodes a pair into v, sharing the previous value if it is unchanged.
-func (u reuse) decode(p gossip.Pair, print Fingerprint, v *Value) (err error) {
+func (u reuse) decode(p wire.Pair, print Fingerprint, v *Value) (err error) {
 	var rings *ring.Desc
 	var partitions *partition.Desc
 	if u.previous != nil && u.previous.contents != nil {
@@ -162,7 +162,7 @@ func (u reuse) partitions(s *Snapshot, r *PartitionRing) bool {
 }
 
 // pair returns the pair with its encoded value.
-func (c *contents) pair(p gossip.Pair) gossip.Pair {
+func (c *contents) pair(p wire.Pair) wire.Pair {
 	if d := c.rings[p.Key]; d != nil {
 		p.Value = ring.EncodeValue(d)
 	} else if d := c.partitions[p.Key]; d != nil {

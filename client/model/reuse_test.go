@@ -11,6 +11,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
@@ -54,7 +55,7 @@ func (w *world) step() {
 }
 
 func (w *world) view() *gossip.View {
-	return &gossip.View{From: "x", At: w.now, Pairs: []gossip.Pair{
+	return &gossip.View{From: "x", At: w.now, Pairs: []wire.Pair{
 		{Key: ingester, Codec: ring.Codec, Value: ring.EncodeValue(w.ring)},
 		{Key: "collectors/ingester-partitions", Codec: partition.Codec, Value: partition.EncodeValue(w.partitions)},
 		{Key: "odd", Codec: "unknown", Value: []byte{1, 2}},

@@ -11,6 +11,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/testing/testsize"
@@ -30,7 +31,7 @@ type pane interface {
 // is new and knows the latest snapshot only.
 func TestScreensShowTheLatestSnapshot(t *testing.T) {
 	for seed := range testsize.Pick[uint64](3, 100) {
-		c := &sequence{Rand: rand.New(rand.NewPCG(seed, 3)), now: time.Unix(1_700_000_000, 0), pairs: map[string]gossip.Pair{}}
+		c := &sequence{Rand: rand.New(rand.NewPCG(seed, 3)), now: time.Unix(1_700_000_000, 0), pairs: map[string]wire.Pair{}}
 		for step := range 12 {
 			c.next()
 			for name, p := range c.panes() {
@@ -54,7 +55,7 @@ func TestScreensShowTheLatestSnapshot(t *testing.T) {
 type sequence struct {
 	*rand.Rand
 	now      time.Time
-	pairs    map[string]gossip.Pair // latest value by key
+	pairs    map[string]wire.Pair // latest value by key
 	scene    *viewmodel.Scene
 	timeline model.Timeline
 	feed     viewmodel.Feed
@@ -158,11 +159,11 @@ func (c *sequence) snapshot(from string) *model.Snapshot {
 	for _, key := range []string{"collectors/ring", "collectors/live-store", "collectors/distributor"} {
 		if c.IntN(3) == 0 {
 			tokens := c.IntN(12) * (len(key) % 2) // none for distributors
-			c.pairs[key] = gossip.Pair{Key: key, Codec: ring.Codec, Value: ring.EncodeValue(c.instances(zones, tokens))}
+			c.pairs[key] = wire.Pair{Key: key, Codec: ring.Codec, Value: ring.EncodeValue(c.instances(zones, tokens))}
 		}
 	}
 	if key := "collectors/livestore-partitions"; c.IntN(3) == 0 {
-		c.pairs[key] = gossip.Pair{Key: key, Codec: partition.Codec, Value: partition.EncodeValue(c.owned())}
+		c.pairs[key] = wire.Pair{Key: key, Codec: partition.Codec, Value: partition.EncodeValue(c.owned())}
 	}
 	for _, key := range slices.Sorted(maps.Keys(c.pairs)) {
 		if c.IntN(9) > 0 {
@@ -170,7 +171,7 @@ func (c *sequence) snapshot(from string) *model.Snapshot {
 		}
 	}
 	for i := range c.IntN(5) {
-		v.Nodes = append(v.Nodes, gossip.Node{Name: fmt.Sprintf("node-%d", i), Addr: fmt.Sprintf("10.0.0.%d:7946", i)})
+		v.Nodes = append(v.Nodes, wire.Node{Name: fmt.Sprintf("node-%d", i), Addr: fmt.Sprintf("10.0.0.%d:7946", i)})
 	}
 	return model.Build(v, model.Options{Now: c.now, Mode: model.Observe, ReplicationFactor: 1 + c.IntN(4), Previous: c.before()})
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/ringctl/ringctl/client/internal/source"
 	"github.com/ringctl/ringctl/client/internal/transport"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 )
 
 const (
@@ -63,7 +63,7 @@ type Prober struct {
 type Findings struct {
 	model.Probes
 	// External are the rings that are not gossiped.
-	External []gossip.Pair
+	External []wire.Pair
 	// histories are the past of the rings in etcd, by key. The next round continues them.
 	histories map[string]ringhistory.History
 	// samples are the last counters of distributors, by their URL. The next round compares its own with them.

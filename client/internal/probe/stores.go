@@ -9,7 +9,7 @@ import (
 	"github.com/ringctl/ringctl/client/internal/source"
 	"github.com/ringctl/ringctl/client/internal/transport"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/kv"
 	"github.com/ringctl/ringctl/internal/cluster/product"
 )
@@ -29,7 +29,7 @@ func (r *round) readExternalRings(ctx context.Context) {
 		}
 	}
 	probeEach(ctx, r, rings, r.readExternalRing)
-	slices.SortFunc(r.External, func(a, b gossip.Pair) int { return cmp.Compare(a.Key, b.Key) })
+	slices.SortFunc(r.External, func(a, b wire.Pair) int { return cmp.Compare(a.Key, b.Key) })
 	slices.Sort(r.Unread)
 }
 
@@ -59,7 +59,7 @@ func (r *round) readExternalRing(ctx context.Context, spec *product.Ring) {
 	}
 }
 
-func (r *round) addExternal(pair gossip.Pair, store string) {
+func (r *round) addExternal(pair wire.Pair, store string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if source.InUse(pair) {

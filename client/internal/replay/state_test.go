@@ -14,6 +14,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/cluster/ring/ringtest"
@@ -91,7 +92,7 @@ func (s *state) snapshot() (*model.Snapshot, error) {
 	view := &gossip.View{From: s.From, At: s.At}
 	for _, name := range slices.Sorted(maps.Keys(s.Nodes)) {
 		n := s.Nodes[name]
-		out := gossip.Node{Name: name, Addr: n.Addr, Meta: gossip.Meta{Instance: n.Instance, HTTPPort: n.HTTPPort}}
+		out := wire.Node{Name: name, Addr: n.Addr, Meta: wire.Meta{Instance: n.Instance, HTTPPort: n.HTTPPort}}
 		for out.State.String() != cmp.Or(n.State, "alive") {
 			out.State++
 			if out.State == 0 {
@@ -102,11 +103,11 @@ func (s *state) snapshot() (*model.Snapshot, error) {
 	}
 	var d decoder
 	for _, key := range slices.Sorted(maps.Keys(s.Rings)) {
-		view.Pairs = append(view.Pairs, gossip.Pair{Key: key, Codec: ring.Codec, Value: ring.EncodeValue(d.ring(s, key))})
+		view.Pairs = append(view.Pairs, wire.Pair{Key: key, Codec: ring.Codec, Value: ring.EncodeValue(d.ring(s, key))})
 	}
 	for _, key := range slices.Sorted(maps.Keys(s.Partitions)) {
 		value := partition.EncodeValue(d.partitions(s, key))
-		view.Pairs = append(view.Pairs, gossip.Pair{Key: key, Codec: partition.Codec, Value: value})
+		view.Pairs = append(view.Pairs, wire.Pair{Key: key, Codec: partition.Codec, Value: value})
 	}
 	probes := &model.Probes{Failed: map[string]model.Contact{}}
 	for addr, contact := range s.Failed {

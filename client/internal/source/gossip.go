@@ -11,6 +11,7 @@ import (
 	"github.com/ringctl/ringctl/client/internal/transport"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/support/clock"
 )
@@ -131,7 +132,7 @@ func (g *Gossip) FirstOf(ctx context.Context, addrs []string) (*View, error) {
 }
 
 // Send implements [Source].
-func (g *Gossip) Send(ctx context.Context, addr string, change gossip.Pair) error {
+func (g *Gossip) Send(ctx context.Context, addr string, change wire.Pair) error {
 	return g.Net.Gossip(transport.ExchangeTimeout).Send(ctx, addr, change)
 }
 
@@ -153,7 +154,7 @@ func (g *Gossip) Edit(ctx context.Context, e Edit, targets []Target) ([]string, 
 		if changed {
 			entry.Timestamp++
 		}
-		pair := gossip.Pair{Key: model.Raw(e.Key), Codec: ring.Codec,
+		pair := wire.Pair{Key: model.Raw(e.Key), Codec: ring.Codec,
 			Value: ring.EncodeValue(model.RawRing(&ring.Desc{Instances: map[string]ring.Instance{e.ID: entry}}))}
 		if !changed {
 			sent, _ := Deliver(ctx, g, targets, pair) // gossip informs the others

@@ -17,6 +17,7 @@ import (
 	"github.com/ringctl/ringctl/client/internal/transport"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/product"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
@@ -105,7 +106,7 @@ func (h *HTTP) read(ctx context.Context, base string) (*View, error) {
 			return nil, errors.Join(err, pagesErr)
 		}
 		v.View, v.Note = pages, "read from the ring pages: no tombstones, default names of keys"
-	} else if !slices.ContainsFunc(v.Pairs, func(p gossip.Pair) bool { return p.Codec != "" }) {
+	} else if !slices.ContainsFunc(v.Pairs, func(p wire.Pair) bool { return p.Codec != "" }) {
 		all := product.All()
 		v.Product = all[slices.IndexFunc(all, func(p *product.Product) bool { return p.NoCodecs })].Name
 	}
@@ -160,16 +161,16 @@ func (h *HTTP) memberlistPage(ctx context.Context, base string) (*gossip.View, e
 		if err != nil {
 			meta = nil
 		}
-		view.Nodes = append(view.Nodes, gossip.Node{Name: m.Name,
+		view.Nodes = append(view.Nodes, wire.Node{Name: m.Name,
 			Addr:  net.JoinHostPort(m.Addr, strconv.Itoa(int(m.Port))),
-			State: gossip.NodeState(min(max(m.State, 0), 255)), Meta: gossip.ParseMeta(meta)})
+			State: wire.NodeState(min(max(m.State, 0), 255)), Meta: wire.ParseMeta(meta)})
 	}
 	for key, of := range page.Store {
 		value, err := h.Net.Get(ctx, base+"/memberlist?downloadKey="+url.QueryEscape(key))
 		if err != nil {
 			return nil, err
 		}
-		view.Pairs = append(view.Pairs, gossip.Pair{Key: key, Value: value, Codec: of.CodecID, Deleted: of.Deleted})
+		view.Pairs = append(view.Pairs, wire.Pair{Key: key, Value: value, Codec: of.CodecID, Deleted: of.Deleted})
 	}
 	if len(view.Pairs) == 0 {
 		return nil, fmt.Errorf("read %s/memberlist: no keys", base)

@@ -12,6 +12,7 @@ import (
 	"github.com/ringctl/ringctl/client/internal/transport"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/product"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
@@ -19,7 +20,7 @@ import (
 )
 
 // RingPage reads a ring from the server at a base URL.
-func RingPage(ctx context.Context, n *transport.Network, base string, r *product.Ring) (gossip.Pair, error) {
+func RingPage(ctx context.Context, n *transport.Network, base string, r *product.Ring) (wire.Pair, error) {
 	var first error
 	for _, path := range r.Pages {
 		body, err := n.Get(ctx, base+path)
@@ -28,7 +29,7 @@ func RingPage(ctx context.Context, n *transport.Network, base string, r *product
 		}
 		first = cmp.Or(first, err)
 	}
-	return gossip.Pair{}, cmp.Or(first, fmt.Errorf("no page shows %s", r.Key))
+	return wire.Pair{}, cmp.Or(first, fmt.Errorf("no page shows %s", r.Key))
 }
 
 // ringAt returns the ring that a product shows at a path; nil if there is none.
@@ -78,7 +79,7 @@ func (h *HTTP) ringPages(ctx context.Context, base string) (*gossip.View, error)
 			first = err
 			continue
 		}
-		seen := slices.ContainsFunc(view.Pairs, func(other gossip.Pair) bool { return other.Key == pair.Key })
+		seen := slices.ContainsFunc(view.Pairs, func(other wire.Pair) bool { return other.Key == pair.Key })
 		if found = true; InUse(pair) && !seen {
 			view.Pairs = append(view.Pairs, pair)
 		}
@@ -90,25 +91,25 @@ func (h *HTTP) ringPages(ctx context.Context, base string) (*gossip.View, error)
 }
 
 // InUse reports whether the ring of a page matters. Servers also show empty pages for components that do not run.
-func InUse(p gossip.Pair) bool {
+func InUse(p wire.Pair) bool {
 	return codecOf(p.Value) != "" || product.Named("").Ring(p.Key).Ingesters != nil
 }
 
 // pairOfPage returns the ring on a page. It has the default key, unless the page names one.
-func pairOfPage(body []byte, path string, r *product.Ring) (gossip.Pair, error) {
+func pairOfPage(body []byte, path string, r *product.Ring) (wire.Pair, error) {
 	if r.Partitions != nil {
 		var j ringapi.PartitionPage
 		if err := json.Unmarshal(body, &j); err != nil {
-			return gossip.Pair{}, fmt.Errorf("read %s: %w", path, err)
+			return wire.Pair{}, fmt.Errorf("read %s: %w", path, err)
 		}
-		return gossip.Pair{Key: cmp.Or(j.Key, r.Key), Codec: partition.Codec,
+		return wire.Pair{Key: cmp.Or(j.Key, r.Key), Codec: partition.Codec,
 			Value: partition.EncodeValue(partitionsOfPage(&j))}, nil
 	}
 	var j ringPage
 	if err := json.Unmarshal(body, &j); err != nil {
-		return gossip.Pair{}, fmt.Errorf("read %s: %w", path, err)
+		return wire.Pair{}, fmt.Errorf("read %s: %w", path, err)
 	}
-	return gossip.Pair{Key: cmp.Or(j.Key, r.Key), Codec: ring.Codec, Value: ring.EncodeValue(ringOfPage(&j))}, nil
+	return wire.Pair{Key: cmp.Or(j.Key, r.Key), Codec: ring.Codec, Value: ring.EncodeValue(ringOfPage(&j))}, nil
 }
 
 // ringPage is a [ringapi.RingPage] whose times may have another notation.

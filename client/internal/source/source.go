@@ -12,6 +12,7 @@ import (
 	"github.com/ringctl/ringctl/client/internal/transport"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
@@ -31,7 +32,7 @@ type Source interface {
 	// Extend adds to a survey the nodes that only a probe of their processes has found.
 	Extend(ctx context.Context, s *Survey, found []*model.Process, build Builder)
 	// Send delivers one change to a node.
-	Send(ctx context.Context, addr string, change gossip.Pair) error
+	Send(ctx context.Context, addr string, change wire.Pair) error
 	// Edit changes the entry of a running instance, and returns the names of the targets that have received it.
 	Edit(ctx context.Context, e Edit, targets []Target) ([]string, error)
 }
@@ -84,7 +85,7 @@ func (s *Survey) add(views ...*model.Snapshot) {
 type Target struct{ Name, Addr string }
 
 // Deliver sends changes to all targets, and returns the sorted names of those that accepted all of them.
-func Deliver(ctx context.Context, to Source, targets []Target, changes ...gossip.Pair) (sent []string, _ error) {
+func Deliver(ctx context.Context, to Source, targets []Target, changes ...wire.Pair) (sent []string, _ error) {
 	errs := transport.Map(targets, func(t Target) error {
 		for _, change := range changes {
 			if err := to.Send(ctx, t.Addr, change); err != nil {

@@ -12,6 +12,7 @@ import (
 	"github.com/ringctl/ringctl/client/internal/transport"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/kv"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/product"
@@ -80,7 +81,7 @@ func (s *Store) Pull(ctx context.Context, _ string, limit time.Duration) (*View,
 				return err
 			}
 			if len(value) > 0 {
-				view.Pairs = append(view.Pairs, gossip.Pair{Key: key, Value: value, Codec: storedCodec(key, value)})
+				view.Pairs = append(view.Pairs, wire.Pair{Key: key, Value: value, Codec: storedCodec(key, value)})
 				view.Bytes += len(value)
 			}
 		}
@@ -115,7 +116,7 @@ func (s *Store) update(ctx context.Context, key string, f func(stored []byte) ([
 }
 
 // Send merges a change by compare-and-swap. These stores keep no tombstones: readers would take them for entries.
-func (s *Store) Send(ctx context.Context, _ string, change gossip.Pair) error {
+func (s *Store) Send(ctx context.Context, _ string, change wire.Pair) error {
 	return s.update(ctx, change.Key, func(stored []byte) ([]byte, error) {
 		switch {
 		case stored == nil:

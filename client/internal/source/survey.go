@@ -11,6 +11,7 @@ import (
 	"github.com/ringctl/ringctl/client/internal/transport"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 )
 
 // pullBytes bounds the size of the states that are read at once, unless a single one is larger.
@@ -116,7 +117,7 @@ func (r *surveyRun) pullListed(ctx context.Context, known nodeView) {
 func (r *surveyRun) addAlive(v *gossip.View) []string {
 	var out []string
 	for _, n := range v.Nodes {
-		running := n.State == gossip.NodeAlive || n.State == gossip.NodeSuspect
+		running := n.State == wire.NodeAlive || n.State == wire.NodeSuspect
 		if running && !model.IsGuest(n.Name) && r.names[n.Addr] == "" {
 			r.names[n.Addr] = model.Printable(n.Name)
 			out = append(out, n.Addr)

@@ -9,6 +9,7 @@ import (
 	"github.com/ringctl/ringctl/client/internal/source"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
@@ -43,8 +44,8 @@ type follower struct {
 	seeds []string
 
 	from  string
-	nodes map[string]gossip.Node
-	pairs map[string]gossip.Pair // without value if it is in values
+	nodes map[string]wire.Node
+	pairs map[string]wire.Pair // without value if it is in values
 	// values are the decoded pairs. Snapshots share them, so a change copies a value once per snapshot.
 	values   map[string]model.Value
 	unshared map[string]bool // rings that no snapshot shares yet
@@ -209,7 +210,7 @@ func (f *follower) addresses() []string {
 	out := slices.Clone(f.seeds)
 	var more []string
 	for _, n := range f.nodes {
-		if n.State == gossip.NodeAlive && !model.IsGuest(n.Name) && !slices.Contains(out, n.Addr) {
+		if n.State == wire.NodeAlive && !model.IsGuest(n.Name) && !slices.Contains(out, n.Addr) {
 			more = append(more, n.Addr)
 		}
 	}
@@ -242,7 +243,7 @@ func (f *follower) reload(p pullResult) bool {
 	before := f.values
 	f.from, f.bytes, f.verified = p.view.From, p.view.Bytes, f.pulledAt
 	f.markChanged()
-	f.nodes, f.pairs = map[string]gossip.Node{}, map[string]gossip.Pair{}
+	f.nodes, f.pairs = map[string]wire.Node{}, map[string]wire.Pair{}
 	f.values, f.unshared, f.resized = map[string]model.Value{}, map[string]bool{}, map[string]bool{}
 	f.scratch, f.merged = map[string]*partition.Desc{}, map[string]model.Fingerprint{}
 	for _, n := range p.view.Nodes {
@@ -262,8 +263,8 @@ func (f *follower) handle(e gossip.Event) {
 	news := f.pulling
 	if f.pairs != nil && e.Node != nil {
 		n := *e.Node
-		if n.State == gossip.NodeDead && model.IsGuest(n.Name) {
-			n.State = gossip.NodeLeft // events do not tell dead from left, and a guest is not missed
+		if n.State == wire.NodeDead && model.IsGuest(n.Name) {
+			n.State = wire.NodeLeft // events do not tell dead from left, and a guest is not missed
 		}
 		f.nodes[n.Name], news = n, true
 		f.markChanged()
@@ -298,7 +299,7 @@ func (f *follower) snapshot() *model.Snapshot {
 	for _, p := range f.pairs {
 		v.Pairs = append(v.Pairs, p)
 	}
-	slices.SortFunc(v.Pairs, func(a, b gossip.Pair) int { return strings.Compare(a.Key, b.Key) })
+	slices.SortFunc(v.Pairs, func(a, b wire.Pair) int { return strings.Compare(a.Key, b.Key) })
 	for key := range f.resized {
 		v := f.values[key]
 		if v.Ring != nil {

@@ -6,14 +6,14 @@ import (
 	"slices"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 // replace sets a pair. A value that cannot be decoded is kept as bytes. Later heartbeats of the previous value are
 // kept, because the node may lag behind the events.
-func (f *follower) replace(p gossip.Pair, before model.Value) {
+func (f *follower) replace(p wire.Pair, before model.Value) {
 	v, err := model.Value{Bytes: len(p.Value)}, error(nil)
 	switch p.Codec {
 	case ring.Codec:
@@ -50,7 +50,7 @@ func laterHeartbeats(a, b *ring.Desc) *ring.Desc {
 
 // merge merges a pair as a node would, and reports whether more than heartbeats changed. A value that cannot be decoded
 // changes nothing.
-func (f *follower) merge(in gossip.Pair) (news bool) {
+func (f *follower) merge(in wire.Pair) (news bool) {
 	cur, known := f.pairs[in.Key]
 	v := f.values[in.Key]
 	switch {
@@ -78,7 +78,7 @@ func (f *follower) merge(in gossip.Pair) (news bool) {
 	return news
 }
 
-func (f *follower) mergeRing(in gossip.Pair, v model.Value) (news bool) {
+func (f *follower) mergeRing(in wire.Pair, v model.Value) (news bool) {
 	entries, err := f.decoder.Decode(in.Value, v.Ring)
 	if err != nil || len(entries.Instances) == 0 {
 		return false
@@ -135,7 +135,7 @@ func (f *follower) recovers(key string, beats *ring.Desc) bool {
 	return false
 }
 
-func (f *follower) mergePartitions(in gossip.Pair, v model.Value) (news bool) {
+func (f *follower) mergePartitions(in wire.Pair, v model.Value) (news bool) {
 	print := model.FingerprintOf(in.Value)
 	if f.merged[in.Key] == print {
 		return false

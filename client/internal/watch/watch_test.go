@@ -20,6 +20,7 @@ import (
 	"github.com/ringctl/ringctl/client/internal/transport"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
@@ -73,8 +74,8 @@ func (b *beater) desc() *ring.Desc {
 	return d
 }
 
-func pairOf(d *ring.Desc) gossip.Pair {
-	return gossip.Pair{Key: beatKey, Codec: ring.Codec, Value: ring.EncodeValue(d)}
+func pairOf(d *ring.Desc) wire.Pair {
+	return wire.Pair{Key: beatKey, Codec: ring.Codec, Value: ring.EncodeValue(d)}
 }
 
 // dial simulates one exchange with the node.

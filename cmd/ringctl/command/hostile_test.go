@@ -10,7 +10,6 @@ import (
 	"unicode"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/cluster/gossip"
 	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
@@ -36,10 +35,10 @@ func hostileMember(t *testing.T) string {
 	p.Owners[hostile] = partition.Owner{OwnedPartition: 0, State: partition.OwnerActive, UpdatedTimestamp: far}
 	p.Owners["orphan"+hostile] = partition.Owner{OwnedPartition: 9, State: partition.OwnerActive, UpdatedTimestamp: now}
 	state := wire.AppendState(nil,
-		gossip.Pair{Key: "collectors/ring", Codec: ring.Codec, Value: ring.EncodeValue(d)},
-		gossip.Pair{Key: "collectors/livestore-partitions", Codec: partition.Codec, Value: partition.EncodeValue(p)},
-		gossip.Pair{Key: hostile, Codec: ring.Codec, Value: ring.EncodeValue(d)},
-		gossip.Pair{Key: "z" + hostile, Codec: hostile, Value: []byte("?")})
+		wire.Pair{Key: "collectors/ring", Codec: ring.Codec, Value: ring.EncodeValue(d)},
+		wire.Pair{Key: "collectors/livestore-partitions", Codec: partition.Codec, Value: partition.EncodeValue(p)},
+		wire.Pair{Key: hostile, Codec: ring.Codec, Value: ring.EncodeValue(d)},
+		wire.Pair{Key: "z" + hostile, Codec: hostile, Value: []byte("?")})
 	response := append([]byte{wire.MsgPushPull}, "\x83\xa5Nodes\x00\xacUserStateLen"...)
 	response = append(append(response, 0xcd, byte(len(state)>>8), byte(len(state))), "\xa4Join\xc2"...)
 	response = append(response, state...)

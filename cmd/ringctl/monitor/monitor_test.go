@@ -15,6 +15,7 @@ import (
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/monitor"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
@@ -29,7 +30,8 @@ func (l *source) Views(context.Context) ([]*model.Snapshot, error) { return l.vi
 func snapshot() *model.Snapshot {
 	now := time.Date(2026, 5, 1, 12, 0, 0, 0, time.UTC)
 	d := clienttest.Edit(clienttest.Ring("ingester", 4, 16, now), "ingester-3", clienttest.HeartbeatAge(now, time.Hour))
-	return model.Build(&gossip.View{From: "a", At: now, Pairs: []gossip.Pair{{Key: "collectors/ring", Codec: ring.Codec, Value: ring.EncodeValue(d)}}}, model.Options{})
+	return model.Build(&gossip.View{From: "a", At: now, Pairs: []wire.Pair{{Key: "collectors/ring", Codec: ring.Codec,
+		Value: ring.EncodeValue(d)}}}, model.Options{})
 }
 
 func get(e *monitor.Exporter, path string) (int, string) {

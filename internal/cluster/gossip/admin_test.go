@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 )
 
 func TestAdminAndMetrics(t *testing.T) {
@@ -26,7 +28,8 @@ func TestAdminAndMetrics(t *testing.T) {
 	a.set(t, "i1", "up")
 	a.set(t, "i2", "up")
 	a.forget(t, "i2")
-	if err := c.Merge(Pair{Key: toyKey, Codec: "toy", Value: toy{"i3": {At: time.Now().Unix(), Text: "heard"}}.Encode()}); err != nil {
+	if err := c.Merge(wire.Pair{Key: toyKey, Codec: "toy", Value: toy{"i3": {At: time.Now().Unix(),
+		Text: "heard"}}.Encode()}); err != nil {
 		t.Fatal(err)
 	}
 	admin := c.Admin()

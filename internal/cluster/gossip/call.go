@@ -53,8 +53,8 @@ func (t *transport) serveCall(conn net.Conn, in io.Reader, envelope wire.Envelop
 	return json.NewEncoder(conn).Encode(response)
 }
 
-// Call sends a request to the node at addr and decodes its response into result. Call only nodes whose [Meta] has an
-// instance: others log an error.
+// Call sends a request to the node at addr and decodes its response into result. Call only nodes whose [wire.Meta] has
+// an instance: others log an error.
 func (d Dialer) Call(ctx context.Context, addr string, request, result any) error {
 	ctx, cancel := context.WithTimeout(ctx, d.timeout())
 	defer cancel()

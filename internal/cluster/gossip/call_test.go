@@ -7,13 +7,16 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 )
 
 func TestCall(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		nw, nodes := simulate(t, 2, func(i int, cfg *Config) { cfg.Instance, cfg.HTTPPort = fmt.Sprint("tempod-", i), 3200 })
 		await(t, "two members", time.Minute, func() bool { return len(nodes[0].Members()) == 2 })
-		if got, want := nodes[0].Members()[1].Meta, (Meta{Role: RoleMember, Instance: "tempod-1", HTTPPort: 3200}); got != want {
+		if got, want := nodes[0].Members()[1].Meta, (wire.Meta{Role: wire.RoleMember, Instance: "tempod-1",
+			HTTPPort: 3200}); got != want {
 			t.Errorf("published %+v, want %+v", got, want)
 		}
 		nodes[0].HandleCalls(func(request []byte) (any, error) {

@@ -97,13 +97,13 @@ func open(cfg Config, codecs []Codec, logger *slog.Logger, reg prometheus.Regist
 		c.net = meteredNetwork{nw, cfg.Meter, c.roster}
 	}
 	c.kin, c.membersChanged = newKin(cfg.Identity), make(chan struct{}, 1)
-	c.roster.notify = func(n Node) {
+	c.roster.notify = func(n wire.Node) {
 		c.queue.mayShorten.Store(c.roster.allRead(shortVersion))
 		c.queue.patient.Store(c.mayBePatient())
 		if n.Name != name {
 			c.kin.addMember(n.Meta.Storage)
 		}
-		if n.State != NodeAlive && n.Name != name && n.Meta.Instance != "" && cfg.RejoinInterval > 0 {
+		if n.State != wire.NodeAlive && n.Name != name && n.Meta.Instance != "" && cfg.RejoinInterval > 0 {
 			c.lost.add(n)
 		}
 		select {
@@ -224,14 +224,14 @@ func (c *Cluster) ListenAddr() net.Addr { return c.transport.listeners[0].Addr()
 func (c *Cluster) Port() int { return c.transport.port() }
 
 // Members returns the nodes this node considers alive, including itself, sorted by name.
-func (c *Cluster) Members() []Node { return c.roster.alive() }
+func (c *Cluster) Members() []wire.Node { return c.roster.alive() }
 
 // process merges received pairs until the cluster is closed.
 func (c *Cluster) process() {
 	for {
 		select {
 		case b := <-c.inbox:
-			var p Pair
+			var p wire.Pair
 			err := p.UnmarshalBinary(b)
 			if err == nil {
 				err = c.receive(p)
@@ -255,7 +255,7 @@ func (c *Cluster) logRefused(err error) {
 }
 
 // receive merges one pair and forwards the changes. A panic refuses the pair, so that no message ends the process.
-func (c *Cluster) receive(p Pair) (err error) {
+func (c *Cluster) receive(p wire.Pair) (err error) {
 	defer func() {
 		if v := recover(); v != nil {
 			err = fmt.Errorf("key %s: internal error: %v\n%s", p.Key, v, debug.Stack())
@@ -280,7 +280,7 @@ func (c *Cluster) receive(p Pair) (err error) {
 }
 
 // decode returns the update in a received pair, if it has one.
-func (c *Cluster) decode(p Pair) (_ Update, ok bool, _ error) {
+func (c *Cluster) decode(p wire.Pair) (_ Update, ok bool, _ error) {
 	if p.Codec != shortCodec {
 		u, err := c.store.Decode(p)
 		return u, err == nil, err
@@ -303,7 +303,7 @@ func (c *Cluster) apply(u Update) (change *Change, refused []error, quiet bool, 
 }
 
 // record adds a message to the history, if one is kept.
-func (c *Cluster) record(h *history, p Pair, change *Change) {
+func (c *Cluster) record(h *history, p wire.Pair, change *Change) {
 	if h == nil {
 		return
 	}
@@ -369,7 +369,7 @@ func (c *Cluster) mayBePatient() bool {
 
 type part struct {
 	id   entryID
-	pair Pair
+	pair wire.Pair
 }
 
 // split cuts a change into one message per entry. Values merge entry by entry, so the result is the same.
@@ -409,9 +409,9 @@ func (d clusterDelegate) NodeMeta(int) []byte {
 	if d.c.cfg.Instance == "" {
 		return nil
 	}
-	meta := Meta{Instance: d.c.cfg.Instance, HTTPPort: d.c.cfg.HTTPPort, Storage: d.c.kin.mark()}
+	meta := wire.Meta{Instance: d.c.cfg.Instance, HTTPPort: d.c.cfg.HTTPPort, Storage: d.c.kin.mark()}
 	meta.InstanceZone = d.c.cfg.Meter.Zone()
-	b, _ := AppendMeta(nil, meta) // rings refuse longer IDs
+	b, _ := wire.AppendMeta(nil, meta) // rings refuse longer IDs
 	return b
 }
 

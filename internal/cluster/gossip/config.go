@@ -80,7 +80,7 @@ type Config struct {
 	// Keys are the only keys that the node accepts from others. Nil: all.
 	Keys []string `yaml:"-"`
 
-	// Instance and HTTPPort are published in the [Meta] of the node. A node with an instance must handle calls.
+	// Instance and HTTPPort are published in the [wire.Meta] of the node. A node with an instance must handle calls.
 	Instance string `yaml:"-"`
 	HTTPPort uint16 `yaml:"-"`
 	// Identity keeps nodes of other clusters out. Nil: only the label does. It needs an Instance.
@@ -89,7 +89,7 @@ type Config struct {
 	Memory Memory `yaml:"-"`
 	// Network replaces the TCP connections of the operating system. Nil: it does not.
 	Network Network `yaml:"-"`
-	// Meter counts the bytes of gossip, and has the zone for the [Meta] of the node. It may be nil.
+	// Meter counts the bytes of gossip, and has the zone for the [wire.Meta] of the node. It may be nil.
 	Meter *traffic.Meter `yaml:"-"`
 }
 
@@ -104,7 +104,7 @@ func DefaultConfig() Config {
 		GossipInterval:                  200 * time.Millisecond,
 		GossipNodes:                     3,
 		GossipToDeadNodesTime:           30 * time.Second,
-		CompressionAlgorithm:            CompressionLZW,
+		CompressionAlgorithm:            wire.CompressionLZW,
 		MinJoinBackoff:                  time.Second,
 		MaxJoinBackoff:                  time.Minute,
 		MaxJoinRetries:                  10,
@@ -137,8 +137,9 @@ func (c Config) Validate() error {
 			bad("cluster_label: %w", wire.ErrLabelTooLong)
 		}
 	}
-	if c.CompressionEnabled && c.CompressionAlgorithm != CompressionLZW && c.CompressionAlgorithm != CompressionSnappy {
-		bad("compression_algorithm: %q, want %s or %s", c.CompressionAlgorithm, CompressionLZW, CompressionSnappy)
+	if c.CompressionEnabled && c.CompressionAlgorithm != wire.CompressionLZW &&
+		c.CompressionAlgorithm != wire.CompressionSnappy {
+		bad("compression_algorithm: %q, want %s or %s", c.CompressionAlgorithm, wire.CompressionLZW, wire.CompressionSnappy)
 	}
 	for _, a := range c.BindAddr {
 		if net.ParseIP(a) == nil {

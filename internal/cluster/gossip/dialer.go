@@ -38,11 +38,11 @@ type Dialer struct {
 
 // View is the state of the cluster in the view of one node. Views of other nodes may differ.
 type View struct {
-	From  string    // the address of the node
-	At    time.Time // local time of the complete response
-	Nodes []Node    // all nodes, including dead ones
-	Pairs []Pair    // all keys, with tombstones and unknown codecs, in the order received
-	Bytes int       // size of the state
+	From  string      // the address of the node
+	At    time.Time   // local time of the complete response
+	Nodes []wire.Node // all nodes, including dead ones
+	Pairs []wire.Pair // all keys, with tombstones and unknown codecs, in the order received
+	Bytes int         // size of the state
 	Took  time.Duration
 }
 
@@ -103,7 +103,7 @@ const httpProbe = '\n'
 
 // Send sends one pair to the node at addr, which merges it and forwards the changes. There is no response: verify the
 // result with Pull, also from other nodes.
-func (d Dialer) Send(ctx context.Context, addr string, p Pair) error {
+func (d Dialer) Send(ctx context.Context, addr string, p wire.Pair) error {
 	ctx, cancel := context.WithTimeout(ctx, d.timeout())
 	defer cancel()
 	body, err := p.MarshalBinary()

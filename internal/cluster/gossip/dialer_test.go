@@ -27,7 +27,7 @@ func loopback(name string) Config {
 }
 
 func TestPullAndSend(t *testing.T) {
-	for _, algorithm := range []string{"", CompressionLZW, CompressionSnappy} {
+	for _, algorithm := range []string{"", wire.CompressionLZW, wire.CompressionSnappy} {
 		cfg := loopback("a")
 		cfg.CompressionEnabled, cfg.CompressionAlgorithm = algorithm != "", algorithm
 		a := start(t, cfg, tcp{})
@@ -40,13 +40,14 @@ func TestPullAndSend(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if len(view.Nodes) != 1 || view.Nodes[0].Name != "a" || view.Nodes[0].Addr != a.Addr() || view.Nodes[0].State != NodeAlive {
+		if len(view.Nodes) != 1 || view.Nodes[0].Name != "a" || view.Nodes[0].Addr != a.Addr() ||
+			view.Nodes[0].State != wire.NodeAlive {
 			t.Errorf("nodes %+v", view.Nodes)
 		}
 		if len(view.Pairs) != 1 || view.Pairs[0].Key != toyKey || view.From != a.Addr() || view.At.IsZero() {
 			t.Errorf("pairs %+v", view.Pairs)
 		}
-		p := Pair{Key: toyKey, Codec: "toy", Value: toy{"i2": {At: time.Now().Unix(), Text: "sent"}}.Encode()}
+		p := wire.Pair{Key: toyKey, Codec: "toy", Value: toy{"i2": {At: time.Now().Unix(), Text: "sent"}}.Encode()}
 		if err := d.Send(t.Context(), a.Addr(), p); err != nil {
 			t.Fatal(err)
 		}
@@ -62,7 +63,7 @@ func TestPullAndSend(t *testing.T) {
 func TestUnknownCodecsAreOpaque(t *testing.T) {
 	a := start(t, loopback("a"), tcp{})
 	d := Dialer{Label: "test"}
-	p := Pair{Key: "usagestats_token", Codec: "usagestats.jsonCodec", Value: []byte(`{"UID":"x"}`)}
+	p := wire.Pair{Key: "usagestats_token", Codec: "usagestats.jsonCodec", Value: []byte(`{"UID":"x"}`)}
 	if err := d.Send(t.Context(), a.Addr(), p); err != nil {
 		t.Fatal(err)
 	}

@@ -44,9 +44,9 @@ var ErrUnreachable = errors.New("the cluster cannot reach this program at the ad
 // message; copy it to keep it. Repetitions of a pair within a few seconds are one event.
 type Event struct {
 	At   time.Time
-	Pair *Pair // a change, or one key of a full state if Full is set
+	Pair *wire.Pair // a change, or one key of a full state if Full is set
 	Full bool
-	Node *Node // alive: joined or changed; dead: left or died
+	Node *wire.Node // alive: joined or changed; dead: left or died
 }
 
 // Guest is a node that only receives. It sends no state, so it cannot restore deleted ones. It forwards nothing but
@@ -97,7 +97,7 @@ func joinAsGuest(ctx context.Context, cfg GuestConfig, log *slog.Logger, nw Netw
 		return nil, errors.Join(fmt.Errorf("join as guest: %w", err), t.Shutdown())
 	}
 	mc := memberConfig(conf, conf.NodeName, t, guestDelegate{g}, log)
-	g.roster = newRoster(func(n Node) { g.emit(Event{Node: &n}) })
+	g.roster = newRoster(func(n wire.Node) { g.emit(Event{Node: &n}) })
 	mc.Events = g.roster
 	g.known = NewStore(cfg.Codecs, StoreOptions{
 		LeftTimeout: conf.LeftIngestersTimeout, MaxBytes: maxStore,
@@ -190,7 +190,7 @@ func checkReachable(ctx context.Context, t *transport, cfg Config, seeds []strin
 }
 
 // awaitPing pings a few living nodes, twice because packets may get lost, and waits for the first response.
-func (t *transport) awaitPing(ctx context.Context, nodes []Node, ip net.IP, port int, cfg Config) error {
+func (t *transport) awaitPing(ctx context.Context, nodes []wire.Node, ip net.IP, port int, cfg Config) error {
 	ctx, cancel := context.WithTimeout(ctx, cfg.StreamTimeout)
 	defer cancel()
 	again := time.NewTimer(cfg.StreamTimeout / 2)
@@ -198,7 +198,7 @@ func (t *transport) awaitPing(ctx context.Context, nodes []Node, ip net.IP, port
 	for {
 		asked := 0
 		for _, n := range nodes {
-			if n.State != NodeAlive || asked == 3 {
+			if n.State != wire.NodeAlive || asked == 3 {
 				continue
 			}
 			asked++
@@ -254,7 +254,7 @@ func (g *Guest) Missed() int { return int(g.missed.Load()) }
 func (g *Guest) Name() string { return g.name }
 
 // Members returns the nodes known to be alive, including the guest, sorted by name.
-func (g *Guest) Members() []Node { return g.roster.alive() }
+func (g *Guest) Members() []wire.Node { return g.roster.alive() }
 
 // Leave announces that the guest leaves, stops listening and closes the event channel. It may be called more than
 // once.
@@ -292,7 +292,7 @@ func (g *Guest) receive(b []byte) {
 	if g.duplicates.seenBefore(b, time.Now()) {
 		return
 	}
-	var p Pair
+	var p wire.Pair
 	if p.UnmarshalInPlace(bytes.Clone(b)) != nil {
 		return
 	}
@@ -302,7 +302,7 @@ func (g *Guest) receive(b []byte) {
 }
 
 // learn notes the entries of a pair, and returns the pair to report: a whole heartbeat in place of a short one.
-func (g *Guest) learn(p Pair) (_ Pair, report bool) {
+func (g *Guest) learn(p wire.Pair) (_ wire.Pair, report bool) {
 	g.knownMu.Lock()
 	defer g.knownMu.Unlock()
 	if p.Codec == shortCodec {

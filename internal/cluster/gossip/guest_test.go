@@ -12,6 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
@@ -163,7 +164,10 @@ func TestHalfJoinIsTakenBack(t *testing.T) {
 		}
 		await(t, "the seed knows that the guest has left", 10*time.Second, func() bool {
 			view, err := (Dialer{Label: "test", Dial: host{nw, "10.9.9.8"}.Dial}).Pull(t.Context(), nodes[0].Addr())
-			return err == nil && slices.ContainsFunc(view.Nodes, func(n Node) bool { return n.Name == "guest" && n.State == NodeLeft })
+			return err == nil && slices.ContainsFunc(view.Nodes, func(n wire.Node) bool {
+				return n.Name == "guest" &&
+					n.State == wire.NodeLeft
+			})
 		})
 	})
 }

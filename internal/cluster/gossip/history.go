@@ -3,13 +3,15 @@ package gossip
 import (
 	"sync"
 	"time"
+
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 )
 
 // Message is a gossiped pair in the history of a node.
 type Message struct {
 	ID      int // unique within the process
 	At      time.Time
-	Pair    Pair
+	Pair    wire.Pair
 	Version uint64   // of the key after the message; 0 if nothing changed
 	Changes []string // entries that changed
 }

@@ -166,7 +166,7 @@ func (k *kin) admitPacket(ctx context.Context, from string) (addr string, _ erro
 	return addr, nil
 }
 
-func marksOf(nodes []Node) (marks []string) {
+func marksOf(nodes []wire.Node) (marks []string) {
 	for _, n := range nodes {
 		if n.Meta.Storage != "" {
 			marks = append(marks, n.Meta.Storage)
@@ -205,9 +205,12 @@ func (c *Cluster) admitExchange(ctx context.Context, request []byte) error {
 
 const otherClusterHint = "if the bucket has moved, copy the objects below ~cluster/ from the old one"
 
-func (c *Cluster) hasSeedAmong(ctx context.Context, nodes []Node) bool {
+func (c *Cluster) hasSeedAmong(ctx context.Context, nodes []wire.Node) bool {
 	seeds, _ := c.seeds(ctx, c.cfg.JoinMembers)
-	return slices.ContainsFunc(nodes, func(n Node) bool { return n.State == NodeAlive && slices.Contains(seeds, n.Addr) })
+	return slices.ContainsFunc(nodes, func(n wire.Node) bool {
+		return n.State == wire.NodeAlive &&
+			slices.Contains(seeds, n.Addr)
+	})
 }
 
 // maxStrangers bounds the responses that kinFirst waits for: where each node has a directory of its own, none is known.

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/support/backoff"
 	"github.com/ringctl/ringctl/internal/support/clock"
 	"github.com/ringctl/ringctl/internal/support/security"
@@ -198,7 +199,7 @@ func (c *Cluster) checkAdvertised(ctx context.Context) error {
 	switch {
 	case ctx.Err() != nil:
 		return ctx.Err()
-	case err == nil && slices.ContainsFunc(view.Nodes, func(n Node) bool { return n.Name == c.name }):
+	case err == nil && slices.ContainsFunc(view.Nodes, func(n wire.Node) bool { return n.Name == c.name }):
 		return nil
 	case err == nil:
 		return fmt.Errorf("%w: another node responds at %s; check advertise_addr and advertise_port", ErrAdvertise, addr)

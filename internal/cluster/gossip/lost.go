@@ -7,6 +7,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 )
 
 // After about a minute of a network split, each side takes the other for dead, and memberlist stops contacting it. If
@@ -27,13 +29,13 @@ type lostMembers struct {
 }
 
 type lostMember struct {
-	Node
+	wire.Node
 	since time.Time
 	// hasFailed is true once it is known that the node has not announced its departure.
 	hasFailed bool
 }
 
-func (l *lostMembers) add(n Node) {
+func (l *lostMembers) add(n wire.Node) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.byName == nil {
@@ -44,11 +46,11 @@ func (l *lostMembers) add(n Node) {
 
 // among returns the lost members. It first removes those whose time is over, and those whose address or instance
 // belongs to one of the present members.
-func (l *lostMembers) among(members []Node) (lost []lostMember) {
+func (l *lostMembers) among(members []wire.Node) (lost []lostMember) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for name, m := range l.byName {
-		succeeds := func(n Node) bool { return n.Addr == m.Addr || n.Meta.Instance == m.Meta.Instance }
+		succeeds := func(n wire.Node) bool { return n.Addr == m.Addr || n.Meta.Instance == m.Meta.Instance }
 		if time.Since(m.since) > seekLimit || slices.ContainsFunc(members, succeeds) {
 			delete(l.byName, name)
 		} else {
@@ -99,7 +101,7 @@ func (c *Cluster) withoutLeavers(ctx context.Context, lost []lostMember) []lostM
 	left := map[string]bool{}
 	if view, err := c.dialer().Pull(ctx, c.Addr()); err == nil { // not every network lets a node reach itself
 		for _, n := range view.Nodes {
-			left[n.Name] = n.State == NodeLeft
+			left[n.Name] = n.State == wire.NodeLeft
 		}
 	}
 	return slices.DeleteFunc(lost, func(m lostMember) bool {
@@ -110,13 +112,13 @@ func (c *Cluster) withoutLeavers(ctx context.Context, lost []lostMember) []lostM
 
 // seek joins the node at the address of a lost member, if that is the member or another node of this cluster. It gives
 // up an address at which a stranger responds.
-func (c *Cluster) seek(ctx context.Context, lost Node) {
+func (c *Cluster) seek(ctx context.Context, lost wire.Node) {
 	view, err := c.dialer().Pull(ctx, lost.Addr)
 	if err != nil {
 		c.lost.settle(lost.Name, !errors.Is(err, ErrRefused) && !errors.Is(err, ErrNotGossip))
 		return
 	}
-	isOurs := slices.ContainsFunc(view.Nodes, func(n Node) bool { return n.Name == lost.Name })
+	isOurs := slices.ContainsFunc(view.Nodes, func(n wire.Node) bool { return n.Name == lost.Name })
 	if marks := marksOf(view.Nodes); c.kin != nil && len(marks) > 0 { // another cluster may use the same names
 		isOurs = c.kin.has(marks)
 	}

@@ -17,28 +17,28 @@ type roster struct {
 	mu     sync.Mutex
 	nodes  map[string]memberlist.Node
 	zones  map[string]string // by address, of the nodes that name one
-	notify func(Node)        // called with memberlist's lock held: it must not block or call memberlist; may be nil
+	notify func(wire.Node)   // called with memberlist's lock held: it must not block or call memberlist; may be nil
 }
 
-func newRoster(notify func(Node)) *roster {
+func newRoster(notify func(wire.Node)) *roster {
 	return &roster{nodes: map[string]memberlist.Node{}, zones: map[string]string{}, notify: notify}
 }
 
-func nodeOf(n *memberlist.Node) Node {
-	return Node{
-		Name: n.Name, Addr: wire.HostPort(n.Addr, int(n.Port)), State: NodeAlive, Meta: wire.ParseMeta(n.Meta),
+func nodeOf(n *memberlist.Node) wire.Node {
+	return wire.Node{
+		Name: n.Name, Addr: wire.HostPort(n.Addr, int(n.Port)), State: wire.NodeAlive, Meta: wire.ParseMeta(n.Meta),
 		PMin: n.PMin, PMax: n.PMax, PCur: n.PCur, DMin: n.DMin, DMax: n.DMax, DCur: n.DCur,
 	}
 }
 
-func (r *roster) set(n *memberlist.Node, state NodeState) {
+func (r *roster) set(n *memberlist.Node, state wire.NodeState) {
 	node := nodeOf(n)
 	node.State = state
 	r.mu.Lock()
 	if old, ok := r.nodes[n.Name]; ok {
 		delete(r.zones, wire.HostPort(old.Addr, int(old.Port)))
 	}
-	if state == NodeAlive {
+	if state == wire.NodeAlive {
 		r.nodes[n.Name] = *n
 		if zone := cmp.Or(node.Meta.InstanceZone, node.Meta.Zone); zone != "" {
 			r.zones[node.Addr] = zone
@@ -60,23 +60,23 @@ func (r *roster) zoneAt(addr string) string {
 }
 
 // NotifyJoin implements memberlist.EventDelegate.
-func (r *roster) NotifyJoin(n *memberlist.Node) { r.set(n, NodeAlive) }
+func (r *roster) NotifyJoin(n *memberlist.Node) { r.set(n, wire.NodeAlive) }
 
 // NotifyUpdate implements memberlist.EventDelegate.
-func (r *roster) NotifyUpdate(n *memberlist.Node) { r.set(n, NodeAlive) }
+func (r *roster) NotifyUpdate(n *memberlist.Node) { r.set(n, wire.NodeAlive) }
 
 // NotifyLeave implements memberlist.EventDelegate, for nodes that left and nodes that died.
-func (r *roster) NotifyLeave(n *memberlist.Node) { r.set(n, NodeDead) }
+func (r *roster) NotifyLeave(n *memberlist.Node) { r.set(n, wire.NodeDead) }
 
 // alive returns the living nodes, sorted by name.
-func (r *roster) alive() []Node {
+func (r *roster) alive() []wire.Node {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	out := make([]Node, 0, len(r.nodes))
+	out := make([]wire.Node, 0, len(r.nodes))
 	for _, n := range r.nodes {
 		out = append(out, nodeOf(&n))
 	}
-	slices.SortFunc(out, func(a, b Node) int { return strings.Compare(a.Name, b.Name) })
+	slices.SortFunc(out, func(a, b wire.Node) int { return strings.Compare(a.Name, b.Name) })
 	return out
 }
 

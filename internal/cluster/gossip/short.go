@@ -3,6 +3,8 @@ package gossip
 import (
 	"encoding/binary"
 	"errors"
+
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 )
 
 // A heartbeat repeats the whole entry of an instance, about 700 bytes with its tokens, and each node forwards it about
@@ -40,7 +42,7 @@ func shorten(change *Change, name string) []byte {
 		return nil
 	}
 	value := binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, uint64(at)), hash)
-	b, err := Pair{Key: change.Key, Codec: shortCodec, Value: append(value, name...)}.MarshalBinary()
+	b, err := wire.Pair{Key: change.Key, Codec: shortCodec, Value: append(value, name...)}.MarshalBinary()
 	if err != nil {
 		return nil
 	}
@@ -49,7 +51,7 @@ func shorten(change *Change, name string) []byte {
 
 // lengthen returns the update that a short heartbeat stands for, without the encoded value. ok is false if the
 // heartbeat is no news or does not fit.
-func (s *Store) lengthen(p Pair) (_ Update, ok bool, _ error) {
+func (s *Store) lengthen(p wire.Pair) (_ Update, ok bool, _ error) {
 	if len(p.Value) <= 16 {
 		return Update{}, false, errors.New("a short heartbeat is incomplete")
 	}
@@ -66,5 +68,5 @@ func (s *Store) lengthen(p Pair) (_ Update, ok bool, _ error) {
 	if v == nil {
 		return Update{}, false, nil
 	}
-	return Update{Pair: Pair{Key: p.Key, Codec: e.codec.ID()}, codec: e.codec, value: v}, true, nil
+	return Update{Pair: wire.Pair{Key: p.Key, Codec: e.codec.ID()}, codec: e.codec, value: v}, true, nil
 }

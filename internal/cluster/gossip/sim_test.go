@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/support/clock"
 	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
@@ -189,7 +190,7 @@ func TestFutureEntriesAreRefused(t *testing.T) {
 			"i1":   {At: time.Now().Add(8 * 365 * 24 * time.Hour).Unix(), Text: "poison"},
 			"soon": {At: time.Now().Add(time.Minute).Unix(), Text: "fine"},
 		}
-		p := Pair{Key: toyKey, Codec: "toy", Value: ghost.Encode()}
+		p := wire.Pair{Key: toyKey, Codec: "toy", Value: ghost.Encode()}
 		if err := (Dialer{Label: "test", Dial: host{nodes[0].net.(host).lan, "10.9.9.9"}.Dial}).Send(t.Context(), nodes[1].Addr(), p); err != nil {
 			t.Fatal(err)
 		}
@@ -298,7 +299,7 @@ func TestMixedCompression(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		_, nodes := simulate(t, 3, func(i int, cfg *Config) {
 			cfg.CompressionEnabled = i > 0
-			cfg.CompressionAlgorithm = []string{"", CompressionLZW, CompressionSnappy}[i]
+			cfg.CompressionAlgorithm = []string{"", wire.CompressionLZW, wire.CompressionSnappy}[i]
 		})
 		for i, n := range nodes {
 			n.set(t, string(rune('a'+i)), strings.Repeat("compressible ", 200))

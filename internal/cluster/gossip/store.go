@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/support/naming"
 )
 
@@ -68,15 +69,16 @@ type Change struct {
 }
 
 // Pair returns the change as one message.
-func (c *Change) Pair() Pair { return c.pair(c.Value) }
+func (c *Change) Pair() wire.Pair { return c.pair(c.Value) }
 
-func (c *Change) pair(v Value) Pair {
-	return Pair{Key: c.Key, Value: v.Encode(), Codec: c.Codec, Deleted: c.Deleted, UpdateTimeMillis: c.UpdateTimeMillis}
+func (c *Change) pair(v Value) wire.Pair {
+	return wire.Pair{Key: c.Key, Value: v.Encode(), Codec: c.Codec, Deleted: c.Deleted,
+		UpdateTimeMillis: c.UpdateTimeMillis}
 }
 
 // Update is a decoded pair, ready to merge.
 type Update struct {
-	Pair
+	wire.Pair
 	codec Codec
 	value Value
 }
@@ -91,7 +93,7 @@ func NewStore(codecs []Codec, opt StoreOptions) *Store {
 }
 
 // Decode reads the value of a pair. It is safe to call concurrently with the other methods.
-func (s *Store) Decode(p Pair) (Update, error) {
+func (s *Store) Decode(p wire.Pair) (Update, error) {
 	if p.Key == "" {
 		return Update{}, ErrEmptyKey
 	}
@@ -173,7 +175,7 @@ func (s *Store) CAS(key, codec string, version uint64, value Value, now time.Tim
 			return nil, fmt.Errorf("key %s: %w", key, ErrVersion)
 		}
 	}
-	change, err := s.merge(Update{Pair: Pair{Key: key, Codec: codec}, codec: c, value: value}, version > 0, now)
+	change, err := s.merge(Update{Pair: wire.Pair{Key: key, Codec: codec}, codec: c, value: value}, version > 0, now)
 	if err == nil && change == nil {
 		err = fmt.Errorf("key %s: %w", key, ErrNoChange)
 	}
@@ -187,7 +189,7 @@ func (s *Store) Delete(key string, now time.Time) (*Change, error) {
 	if e == nil {
 		return nil, nil
 	}
-	p := Pair{Key: key, Codec: e.codec.ID(), Deleted: true, UpdateTimeMillis: now.UnixMilli()}
+	p := wire.Pair{Key: key, Codec: e.codec.ID(), Deleted: true, UpdateTimeMillis: now.UnixMilli()}
 	return s.merge(Update{Pair: p, codec: e.codec, value: e.value.Clone()}, false, now)
 }
 
@@ -284,16 +286,17 @@ func (s *Store) Get(key string) (Value, uint64) {
 }
 
 // Pair returns one key with its tombstones, as sent to other nodes.
-func (s *Store) Pair(key string) (Pair, bool) {
+func (s *Store) Pair(key string) (wire.Pair, bool) {
 	e := s.entries[key]
 	if e == nil {
-		return Pair{}, false
+		return wire.Pair{}, false
 	}
 	if e.encoded == nil {
 		e.encoded = e.value.Encode()
 		s.resize(e, len(e.encoded))
 	}
-	return Pair{Key: key, Value: e.encoded, Codec: e.codec.ID(), Deleted: e.deleted, UpdateTimeMillis: e.updated}, true
+	return wire.Pair{Key: key, Value: e.encoded, Codec: e.codec.ID(), Deleted: e.deleted,
+		UpdateTimeMillis: e.updated}, true
 }
 
 func (s *Store) resize(e *entry, bytes int) {
@@ -302,13 +305,13 @@ func (s *Store) resize(e *entry, bytes int) {
 }
 
 // Pairs returns all keys with their tombstones, sorted. The value bytes belong to the store and must not be changed.
-func (s *Store) Pairs() []Pair {
-	pairs := make([]Pair, 0, len(s.entries))
+func (s *Store) Pairs() []wire.Pair {
+	pairs := make([]wire.Pair, 0, len(s.entries))
 	for key := range s.entries {
 		p, _ := s.Pair(key)
 		pairs = append(pairs, p)
 	}
-	slices.SortFunc(pairs, func(a, b Pair) int { return strings.Compare(a.Key, b.Key) })
+	slices.SortFunc(pairs, func(a, b wire.Pair) int { return strings.Compare(a.Key, b.Key) })
 	return pairs
 }
 

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/testing/script"
 )
 
@@ -71,7 +72,7 @@ func (s *scripted) run(t *testing.T, words []string) string {
 }
 
 func (s *scripted) recv(t *testing.T, args []string) string {
-	p := Pair{Key: args[0], Codec: "toy"}
+	p := wire.Pair{Key: args[0], Codec: "toy"}
 	if p.Key == `""` {
 		p.Key = ""
 	}
@@ -172,10 +173,10 @@ func parseToy(t *testing.T, words []string) toy {
 func TestOrderDoesNotMatter(t *testing.T) {
 	for seed := range uint64(50) {
 		rng := rand.New(rand.NewPCG(seed, 7))
-		var pairs []Pair
+		var pairs []wire.Pair
 		for i := range 30 {
 			v := toy{fmt.Sprint(rng.IntN(6)): {At: int64(1000 + i), Text: fmt.Sprint(i), Left: rng.IntN(3) == 0}}
-			pairs = append(pairs, Pair{Key: fmt.Sprint(rng.IntN(2)), Codec: "toy", Value: v.Encode()})
+			pairs = append(pairs, wire.Pair{Key: fmt.Sprint(rng.IntN(2)), Codec: "toy", Value: v.Encode()})
 		}
 		first := applyAll(t, pairs)
 		again := slices.Concat(pairs, pairs)
@@ -186,7 +187,7 @@ func TestOrderDoesNotMatter(t *testing.T) {
 	}
 }
 
-func applyAll(t *testing.T, pairs []Pair) string {
+func applyAll(t *testing.T, pairs []wire.Pair) string {
 	t.Helper()
 	s := NewStore([]Codec{toyCodec{"toy"}}, StoreOptions{LeftTimeout: time.Hour})
 	for _, p := range pairs {
@@ -214,7 +215,7 @@ func TestTombstonesGoOnTime(t *testing.T) {
 		removed := 0
 		for now := int64(1000); now < 3000; now += rng.Int64N(60) {
 			in := toy{fmt.Sprint(rng.IntN(4)): {At: now - rng.Int64N(2*stay), Left: rng.IntN(3) == 0}}
-			change, _, err := s.Apply(Update{Pair: Pair{Key: "k"}, codec: toyCodec{"toy"}, value: in}, time.Unix(now, 0))
+			change, _, err := s.Apply(Update{Pair: wire.Pair{Key: "k"}, codec: toyCodec{"toy"}, value: in}, time.Unix(now, 0))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -287,7 +288,7 @@ func TestNamesAreRandom(t *testing.T) {
 func TestHistoryKeepsToItsBudget(t *testing.T) {
 	h := &history{budget: 1000}
 	for i := range 100 {
-		h.add(Message{ID: i, Pair: Pair{Key: "k", Value: make([]byte, 100)}})
+		h.add(Message{ID: i, Pair: wire.Pair{Key: "k", Value: make([]byte, 100)}})
 	}
 	msgs := h.all()
 	if len(msgs) == 0 || len(msgs) > 10 || msgs[len(msgs)-1].ID != 99 {
@@ -304,7 +305,8 @@ func TestStoreIsLimited(t *testing.T) {
 	s := NewStore([]Codec{toyCodec{"toy"}}, StoreOptions{Keys: []string{"ring"}, MaxBytes: 10_000})
 	now := time.Unix(1000, 0)
 	receive := func(key, id string, at int64) error {
-		u, err := s.Decode(Pair{Key: key, Codec: "toy", Value: toy{id: {At: at, Text: strings.Repeat("x", 100)}}.Encode()})
+		u, err := s.Decode(wire.Pair{Key: key, Codec: "toy", Value: toy{id: {At: at,
+			Text: strings.Repeat("x", 100)}}.Encode()})
 		if err == nil {
 			_, _, err = s.Apply(u, now)
 		}

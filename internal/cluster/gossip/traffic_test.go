@@ -9,6 +9,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/traffic"
 )
 
@@ -54,10 +55,10 @@ func TestTheZoneInTheMetadata(t *testing.T) {
 		{"i", "mark", long + "x", ""},
 		{long, "mark", long, ""},
 	} {
-		m := Meta{Role: RoleMember, Instance: tc.instance, Storage: tc.storage, InstanceZone: tc.zone}
-		b, err := AppendMeta(nil, m)
+		m := wire.Meta{Role: wire.RoleMember, Instance: tc.instance, Storage: tc.storage, InstanceZone: tc.zone}
+		b, err := wire.AppendMeta(nil, m)
 		m.InstanceZone = tc.want
-		if got := ParseMeta(b); err != nil || got != m || len(b) > 512 {
+		if got := wire.ParseMeta(b); err != nil || got != m || len(b) > 512 {
 			t.Errorf("got %+v in %d bytes and %v, want %+v in at most 512", got, len(b), err, m)
 		}
 	}

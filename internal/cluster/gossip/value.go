@@ -2,7 +2,7 @@ package gossip
 
 import "time"
 
-// Codec decodes the value bytes of a [Pair]. The codec's name in the pair selects the decoder, never the key.
+// Codec decodes the value bytes of a [wire.Pair]. The codec's name in the pair selects the decoder, never the key.
 type Codec interface {
 	// ID returns the codec's name in messages, for example "ringDesc".
 	ID() string

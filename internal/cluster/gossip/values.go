@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
@@ -81,14 +82,14 @@ func (c *Cluster) put(key, codec string, version uint64, v Value) error {
 
 // Merge merges one pair as if this node had received it, and forwards the changes. It serves explicit repairs;
 // regular updates use CAS.
-func (c *Cluster) Merge(p Pair) error { return c.receive(p) }
+func (c *Cluster) Merge(p wire.Pair) error { return c.receive(p) }
 
 // Admin is the content of the /memberlist page.
 type Admin struct {
 	Now         time.Time
 	Self        string
 	HealthScore int // 0 is healthy
-	Members     []Node
+	Members     []wire.Node
 	Keys        []KeyInfo
 	Queued      int // changes not sent yet
 	QueuedBytes int
@@ -122,14 +123,14 @@ func (c *Cluster) info() []KeyInfo {
 }
 
 // Raw returns one key as sent to other nodes, with its tombstones.
-func (c *Cluster) Raw(key string) (Pair, bool) {
+func (c *Cluster) Raw(key string) (wire.Pair, bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.store.Pair(key)
 }
 
 // Pairs returns all keys as sent to other nodes, with their tombstones, sorted. The value bytes must not be changed.
-func (c *Cluster) Pairs() []Pair {
+func (c *Cluster) Pairs() []wire.Pair {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.store.Pairs()

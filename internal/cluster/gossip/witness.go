@@ -4,6 +4,8 @@ import (
 	"context"
 	"slices"
 	"sync"
+
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 )
 
 // maxWitnessed bounds the connections that one call of [Cluster.Unreached] opens.
@@ -13,9 +15,12 @@ const maxWitnessed = 128
 // that belongs to no running member counts among them untried, so that a caller cannot make this node connect to other
 // hosts.
 func (c *Cluster) Unreached(ctx context.Context, addrs []string) []string {
-	members := slices.DeleteFunc(slices.Clone(c.Members()), func(n Node) bool { return !slices.Contains(addrs, n.Addr) })
+	members := slices.DeleteFunc(slices.Clone(c.Members()), func(n wire.Node) bool {
+		return !slices.Contains(addrs,
+			n.Addr)
+	})
 	unreached := slices.DeleteFunc(slices.Clone(addrs), func(addr string) bool {
-		return slices.ContainsFunc(members, func(n Node) bool { return n.Addr == addr })
+		return slices.ContainsFunc(members, func(n wire.Node) bool { return n.Addr == addr })
 	})
 	var wg sync.WaitGroup
 	var mu sync.Mutex

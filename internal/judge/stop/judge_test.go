@@ -7,6 +7,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
@@ -64,8 +65,8 @@ func (s situation) judge() string {
 			req.Leases = append(req.Leases, model.Lease{ID: id, Holder: "guard", Instances: []string{id}})
 		}
 	}
-	pair := gossip.Pair{Key: "collectors/ring", Codec: ring.Codec, Value: ring.EncodeValue(desc)}
-	view := model.Build(&gossip.View{From: "node", At: epoch, Pairs: []gossip.Pair{pair}},
+	pair := wire.Pair{Key: "collectors/ring", Codec: ring.Codec, Value: ring.EncodeValue(desc)}
+	view := model.Build(&gossip.View{From: "node", At: epoch, Pairs: []wire.Pair{pair}},
 		model.Options{Product: "tempod", ReplicationFactor: 3, ZoneAware: new(true), HeartbeatTimeout: time.Minute})
 	switch result, err := model.CanStop([]*model.Snapshot{view}, req); {
 	case err != nil:

@@ -6,14 +6,14 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 const ownerPrefix = "owner/"
 
-func nodesOf(nodes []gossip.Node) []node {
+func nodesOf(nodes []wire.Node) []node {
 	out := make([]node, len(nodes))
 	for i, n := range nodes {
 		out[i] = node{Name: n.Name, Addr: n.Addr, State: uint8(n.State), Zone: n.Meta.Zone, Role: uint8(n.Meta.Role)}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
@@ -109,12 +110,13 @@ type state struct {
 	nodes      []node
 	rings      map[string]*ring.Desc
 	partitions map[string]*partition.Desc
-	opaque     map[string]gossip.Pair
-	meta       map[string]gossip.Pair // pairs without their values, by key
+	opaque     map[string]wire.Pair
+	meta       map[string]wire.Pair // pairs without their values, by key
 }
 
 func newState() state {
-	return state{rings: map[string]*ring.Desc{}, partitions: map[string]*partition.Desc{}, opaque: map[string]gossip.Pair{}, meta: map[string]gossip.Pair{}}
+	return state{rings: map[string]*ring.Desc{}, partitions: map[string]*partition.Desc{}, opaque: map[string]wire.Pair{},
+		meta: map[string]wire.Pair{}}
 }
 
 // difference updates the state with a view and returns the changes.
@@ -152,9 +154,9 @@ func (s *state) drop(name string) {
 }
 
 // changed updates the state with a pair and returns its changes, or nil. A value that cannot be decoded is stored as it is.
-func (s *state) changed(p gossip.Pair) (*keyDelta, error) {
+func (s *state) changed(p wire.Pair) (*keyDelta, error) {
 	before, known := s.meta[p.Key]
-	s.meta[p.Key] = gossip.Pair{Key: p.Key, Codec: p.Codec, Deleted: p.Deleted}
+	s.meta[p.Key] = wire.Pair{Key: p.Key, Codec: p.Codec, Deleted: p.Deleted}
 	k := &keyDelta{Key: p.Key, Codec: p.Codec, Deleted: p.Deleted}
 	known = known && before.Codec == p.Codec
 	moved := !known || before.Deleted != p.Deleted

@@ -13,6 +13,7 @@ import (
 	"github.com/ringctl/ringctl/client/clienttest"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/ops/history"
@@ -28,7 +29,8 @@ func life(t testing.TB, steps int, seed uint64) []*model.Snapshot {
 	if err != nil {
 		t.Fatal(err)
 	}
-	nodes := []gossip.Node{{Name: "n-0", Addr: "10.0.0.1:7946"}, {Name: "n-1", Addr: "10.0.0.2:7946", Meta: gossip.Meta{Role: gossip.RoleMember, Zone: "a"}}}
+	nodes := []wire.Node{{Name: "n-0", Addr: "10.0.0.1:7946"},
+		{Name: "n-1", Addr: "10.0.0.2:7946", Meta: wire.Meta{Role: wire.RoleMember, Zone: "a"}}}
 	var out []*model.Snapshot
 	for step := range steps {
 		now := start.Add(time.Duration(step) * 5 * time.Second)
@@ -48,14 +50,15 @@ func life(t testing.TB, steps int, seed uint64) []*model.Snapshot {
 			delete(p.Owners, fmt.Sprintf("ingester-%d", rng.IntN(5)))
 			delete(p.Partitions, 1)
 		case 4:
-			nodes[0].State = gossip.NodeState(rng.IntN(3))
+			nodes[0].State = wire.NodeState(rng.IntN(3))
 		}
-		v := &gossip.View{From: "10.0.0.2:7946", Nodes: nodes, Pairs: []gossip.Pair{
+		v := &gossip.View{From: "10.0.0.2:7946", Nodes: nodes, Pairs: []wire.Pair{
 			{Key: "collectors/ring", Codec: ring.Codec, Value: ring.EncodeValue(d), Deleted: step%7 == 6},
 			{Key: "seed", Codec: "json", Value: []byte(fmt.Sprint(step / 3))},
 		}}
 		if step%5 != 4 {
-			v.Pairs = append(v.Pairs, gossip.Pair{Key: "collectors/ingester-partitions", Codec: partition.Codec, Value: partition.EncodeValue(p)})
+			v.Pairs = append(v.Pairs, wire.Pair{Key: "collectors/ingester-partitions", Codec: partition.Codec,
+				Value: partition.EncodeValue(p)})
 		}
 		out = append(out, model.Build(v, model.Options{Now: now, Mode: model.Recorded, Label: "test"}))
 	}
@@ -115,7 +118,8 @@ func TestHeartbeatsAreSmall(t *testing.T) {
 		for id := range d.Instances {
 			clienttest.Edit(d, id, clienttest.HeartbeatAge(now, 0))
 		}
-		v := &gossip.View{From: "x", Pairs: []gossip.Pair{{Key: "collectors/ring", Codec: ring.Codec, Value: ring.EncodeValue(d)}}}
+		v := &gossip.View{From: "x", Pairs: []wire.Pair{{Key: "collectors/ring", Codec: ring.Codec,
+			Value: ring.EncodeValue(d)}}}
 		if err := w.Add(model.Build(v, model.Options{Now: now})); err != nil {
 			t.Fatal(err)
 		}

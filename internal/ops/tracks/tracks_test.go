@@ -11,6 +11,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/testing/testsize"
@@ -43,7 +44,7 @@ func edit(d *ring.Desc, change func(*ring.Instance), numbers ...int) {
 func kill(i *ring.Instance) { i.Timestamp = now.Unix() - 3600 }
 
 func snapshot(d *ring.Desc, o model.Options) *model.Snapshot {
-	pairs := []gossip.Pair{{Key: "collectors/ring", Codec: ring.Codec, Value: ring.EncodeValue(d)}}
+	pairs := []wire.Pair{{Key: "collectors/ring", Codec: ring.Codec, Value: ring.EncodeValue(d)}}
 	return model.Build(&gossip.View{At: now, Pairs: pairs}, o)
 }
 
@@ -191,7 +192,7 @@ func TestPartitions(t *testing.T) {
 		}
 	}
 	edit(owners, kill, 4)
-	s := model.Build(&gossip.View{At: now, Pairs: []gossip.Pair{
+	s := model.Build(&gossip.View{At: now, Pairs: []wire.Pair{
 		{Key: "collectors/live-store", Codec: ring.Codec, Value: ring.EncodeValue(owners)},
 		{Key: "collectors/livestore-partitions", Codec: partition.Codec, Value: partition.EncodeValue(d)},
 	}}, model.Options{Product: "tempod"})

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/ringctl/ringctl/client/internal/rules/escape"
-	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
@@ -48,7 +48,7 @@ type Index struct {
 }
 
 // NewIndex matches nodes with the instances of rings. statusOf judges a node.
-func NewIndex(nodes []gossip.Node, statusOf func(*gossip.Node) Status, rings map[string]*ring.Desc) *Index {
+func NewIndex(nodes []wire.Node, statusOf func(*wire.Node) Status, rings map[string]*ring.Desc) *Index {
 	x := &Index{byID: map[string][]Node{}, byHost: map[string][]Node{}, claimed: map[string]bool{}}
 	for i := range nodes {
 		n := &nodes[i]

@@ -23,6 +23,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/node/membership"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/kv/memkv"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
@@ -258,7 +259,7 @@ func FuzzViewValue(f *testing.F) {
 	f.Add(ring.EncodeValue(&ring.Desc{Instances: map[string]ring.Instance{"a": {ID: "a", Tokens: []uint32{1}}}}), true)
 	f.Add(partition.EncodeValue(partition.NewDesc()), false)
 	f.Fuzz(func(t *testing.T, value []byte, instances bool) {
-		p := gossip.Pair{Key: "k", Codec: partition.Codec, Value: value}
+		p := wire.Pair{Key: "k", Codec: partition.Codec, Value: value}
 		if instances {
 			p.Codec = ring.Codec
 		}

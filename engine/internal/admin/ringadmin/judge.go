@@ -10,6 +10,7 @@ import (
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/ops/tracks"
@@ -52,12 +53,12 @@ func (c *Console) snapshotOf(state *Headline, r *Ring, instances *ring.Desc, pr 
 		}
 	}
 	cfg := ring.New(instances, r.Lookup).Config()
-	view := &gossip.View{At: c.now(), Pairs: []gossip.Pair{{Key: r.Key, Codec: ring.Codec}}}
+	view := &gossip.View{At: c.now(), Pairs: []wire.Pair{{Key: r.Key, Codec: ring.Codec}}}
 	options := model.Options{Product: "tempod", Values: map[string]model.Value{r.Key: {Ring: instances}},
 		Profiles: map[string]model.Profile{r.Key: {HeartbeatTimeout: cfg.HeartbeatTimeout,
 			ReplicationFactor: cfg.ReplicationFactor, ZoneAware: &cfg.ZoneAwareness}}}
 	if pr != nil {
-		view.Pairs = append(view.Pairs, gossip.Pair{Key: pr.Key, Codec: partition.Codec})
+		view.Pairs = append(view.Pairs, wire.Pair{Key: pr.Key, Codec: partition.Codec})
 		options.Values[pr.Key] = model.Value{Partitions: partitions}
 	}
 	return model.Build(view, options), true

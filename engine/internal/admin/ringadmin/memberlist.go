@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
@@ -22,7 +23,7 @@ import (
 type Gossip interface {
 	Admin() gossip.Admin
 	// Raw returns one key with its tombstones.
-	Raw(key string) (gossip.Pair, bool)
+	Raw(key string) (wire.Pair, bool)
 	ClearHistory()
 }
 
@@ -92,7 +93,7 @@ func (c *Console) memberlist(w http.ResponseWriter, r *http.Request) {
 
 func (c *Console) memberlistPage(w http.ResponseWriter, r *http.Request) {
 	a := c.cfg.Gossip.Admin()
-	slices.SortFunc(a.Members, func(x, y gossip.Node) int { return strings.Compare(x.Name, y.Name) })
+	slices.SortFunc(a.Members, func(x, y wire.Node) int { return strings.Compare(x.Name, y.Name) })
 	total := 0
 	for _, k := range a.Keys {
 		total += k.Size
@@ -133,7 +134,7 @@ func newMemberlistJSON(a gossip.Admin) memberlistJSON {
 	return out
 }
 
-func newNodeJSON(n gossip.Node) nodeJSON {
+func newNodeJSON(n wire.Node) nodeJSON {
 	out := nodeJSON{Name: n.Name, Addr: n.Addr, State: uint8(n.State),
 		PMin: n.PMin, PMax: n.PMax, PCur: n.PCur, DMin: n.DMin, DMax: n.DMax, DCur: n.DCur}
 	if ap, err := netip.ParseAddrPort(n.Addr); err == nil {
@@ -143,7 +144,7 @@ func newNodeJSON(n gossip.Node) nodeJSON {
 		out.Addr, out.Port = host, uint16(p)
 	}
 	if n.Meta.Zone != "" || n.Meta.Instance != "" {
-		out.Meta, _ = gossip.AppendMeta(nil, n.Meta) // a zone that is too long is left out
+		out.Meta, _ = wire.AppendMeta(nil, n.Meta) // a zone that is too long is left out
 	}
 	return out
 }
@@ -192,7 +193,7 @@ func (c *Console) downloadKey(w http.ResponseWriter, r *http.Request, key string
 }
 
 // showValue serves a value as json, json-pretty or struct.
-func (c *Console) showValue(w http.ResponseWriter, r *http.Request, p gossip.Pair, format string) {
+func (c *Console) showValue(w http.ResponseWriter, r *http.Request, p wire.Pair, format string) {
 	v, err := valueJSON(p)
 	if err != nil {
 		c.fail(w, r, "Memberlist", &ringapi.Error{Code: ringapi.CodeInternal, Subject: p.Key, Message: err.Error(), Hint: "use ?downloadKey= for the encoded value"})
@@ -259,7 +260,7 @@ type ownerJSON struct {
 }
 
 // valueJSON decodes a value.
-func valueJSON(p gossip.Pair) (any, error) {
+func valueJSON(p wire.Pair) (any, error) {
 	switch p.Codec {
 	case ring.Codec:
 		d, err := ring.DecodeValue(p.Value)

@@ -17,6 +17,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
@@ -24,12 +25,12 @@ import (
 // fakeGossip is a node with a fixed state.
 type fakeGossip struct {
 	admin gossip.Admin
-	pairs map[string]gossip.Pair
+	pairs map[string]wire.Pair
 }
 
 func (g *fakeGossip) Admin() gossip.Admin { return g.admin }
 func (g *fakeGossip) ClearHistory()       { g.admin.Received = nil }
-func (g *fakeGossip) Raw(key string) (gossip.Pair, bool) {
+func (g *fakeGossip) Raw(key string) (wire.Pair, bool) {
 	p, ok := g.pairs[key]
 	return p, ok
 }
@@ -88,13 +89,14 @@ func newFakeGossip(s *stage) *fakeGossip {
 	pd := partition.NewDesc()
 	pd.Partitions[3] = partition.Partition{ID: 3, State: partition.Inactive, StateTimestamp: 5, Tokens: []uint32{9}}
 	pd.Owners["o-3"] = partition.Owner{OwnedPartition: 3, State: partition.OwnerDeleted, UpdatedTimestamp: 6}
-	pair := gossip.Pair{Key: "collectors/ring", Value: ring.EncodeValue(d), Codec: ring.Codec}
+	pair := wire.Pair{Key: "collectors/ring", Value: ring.EncodeValue(d), Codec: ring.Codec}
 	return &fakeGossip{
 		admin: gossip.Admin{
 			Now: s.now, Self: "tempod-0-1a2b", HealthScore: 1, Queued: 2, QueuedBytes: 345, History: true,
-			Members: []gossip.Node{
-				{Name: "tempod-1-3c4d", Addr: "[2001:db8::7]:7946", State: gossip.NodeSuspect, Meta: gossip.Meta{Role: gossip.RoleBridge, Zone: "zone-b"}},
-				{Name: "tempod-0-1a2b", Addr: "10.0.0.1:7946", PMax: 5, PCur: 2, Meta: gossip.Meta{Role: gossip.RoleMember}},
+			Members: []wire.Node{
+				{Name: "tempod-1-3c4d", Addr: "[2001:db8::7]:7946", State: wire.NodeSuspect,
+					Meta: wire.Meta{Role: wire.RoleBridge, Zone: "zone-b"}},
+				{Name: "tempod-0-1a2b", Addr: "10.0.0.1:7946", PMax: 5, PCur: 2, Meta: wire.Meta{Role: wire.RoleMember}},
 			},
 			Keys: []gossip.KeyInfo{
 				{Key: "collectors/livestore-partitions", Codec: partition.Codec, Version: 7, Size: 77, Entries: 2, Tombstones: 1},
@@ -102,7 +104,7 @@ func newFakeGossip(s *stage) *fakeGossip {
 			},
 			Received: []gossip.Message{{ID: 5, At: s.now.Add(-time.Minute), Pair: pair, Version: 12, Changes: []string{"ingester-0", "<i>"}}},
 		},
-		pairs: map[string]gossip.Pair{
+		pairs: map[string]wire.Pair{
 			"collectors/ring":                 pair,
 			"collectors/livestore-partitions": {Key: "collectors/livestore-partitions", Value: partition.EncodeValue(pd), Codec: partition.Codec},
 			"usagestats_token":                {Key: "usagestats_token", Value: []byte("x"), Codec: "usagestats.jsonCodec"},
@@ -270,7 +272,7 @@ func TestPagesUseTheReadingOfTheCluster(t *testing.T) {
 			read.Instances[i.ID] = i
 		}
 	})
-	view := &gossip.View{At: s.now, Pairs: []gossip.Pair{{Key: key, Codec: ring.Codec, Value: ring.EncodeValue(read)}}}
+	view := &gossip.View{At: s.now, Pairs: []wire.Pair{{Key: key, Codec: ring.Codec, Value: ring.EncodeValue(read)}}}
 	s.cfg.Home.Headline = func(context.Context) Headline { return Headline{View: model.Build(view, model.Options{})} }
 	s.open()
 	check := func(path string, wants ...string) {

@@ -20,6 +20,7 @@ import (
 	"github.com/ringctl/ringctl/cmd/ringctl/command"
 	"github.com/ringctl/ringctl/engine"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/kv/gossipkv"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
@@ -191,24 +192,25 @@ func startEngine(f *testing.F) map[string]string {
 	return addrs
 }
 
-func hostilePairs(rng *rand.Rand, id, addr, zone string) []gossip.Pair {
+func hostilePairs(rng *rand.Rand, id, addr, zone string) []wire.Pair {
 	times := []int64{0, -1, math.MaxInt64, math.MinInt64, time.Now().Unix(), time.Now().Unix() + 300, time.Now().Unix() + 7200}
 	at := func() int64 { return times[rng.IntN(len(times))] }
-	var pairs []gossip.Pair
+	var pairs []wire.Pair
 	for _, key := range ringKeys {
 		d := ring.NewDesc()
 		d.Instances[id] = ring.Instance{ID: id, Addr: addr, Zone: zone, State: ring.State(rng.Int32N(8) - 1), Timestamp: at(),
 			RegisteredTimestamp: at(), ReadOnly: rng.IntN(2) == 0, ReadOnlyUpdatedTimestamp: at(), Tokens: ring.RandomTokens(rng.IntN(20), nil, rng)}
-		pairs = append(pairs, gossip.Pair{Key: "collectors/" + key, Codec: ring.Codec, Value: ring.EncodeValue(d)})
+		pairs = append(pairs, wire.Pair{Key: "collectors/" + key, Codec: ring.Codec, Value: ring.EncodeValue(d)})
 	}
 	p := partition.NewDesc()
 	n := rng.Int32() - math.MaxInt32/2
 	p.Partitions[n] = partition.Partition{ID: n, State: partition.State(rng.Int32N(7) - 1), StateTimestamp: at(), StateChangeLockedTimestamp: at()}
 	p.Owners[id] = partition.Owner{OwnedPartition: n, State: partition.OwnerActive, UpdatedTimestamp: at()}
 	return append(pairs,
-		gossip.Pair{Key: "collectors/livestore-partitions", Codec: partition.Codec, Value: partition.EncodeValue(p)},
-		gossip.Pair{Key: id, Codec: ring.Codec, Value: []byte(addr)},
-		gossip.Pair{Key: "collectors/ring", Codec: partition.Codec, Value: partition.EncodeValue(p), Deleted: true, UpdateTimeMillis: at()})
+		wire.Pair{Key: "collectors/livestore-partitions", Codec: partition.Codec, Value: partition.EncodeValue(p)},
+		wire.Pair{Key: id, Codec: ring.Codec, Value: []byte(addr)},
+		wire.Pair{Key: "collectors/ring", Codec: partition.Codec, Value: partition.EncodeValue(p), Deleted: true,
+			UpdateTimeMillis: at()})
 }
 
 // request fails the test if there is no response, or an internal error.

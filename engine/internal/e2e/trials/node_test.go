@@ -24,6 +24,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/kv/gossipkv"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
@@ -154,7 +155,7 @@ func (n *node) register(ctx context.Context) error {
 			i.Tokens = nil
 		}
 		value := ring.EncodeValue(&ring.Desc{Instances: map[string]ring.Instance{n.Name: i}})
-		return n.cluster.Merge(gossip.Pair{Key: ringKey, Codec: ring.Codec, Value: value})
+		return n.cluster.Merge(wire.Pair{Key: ringKey, Codec: ring.Codec, Value: value})
 	}
 	ticker := time.NewTicker(heartbeat)
 	defer ticker.Stop()

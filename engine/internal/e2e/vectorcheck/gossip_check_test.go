@@ -27,7 +27,7 @@ type pairJSON struct {
 }
 
 // same compares a pair with that of a vector, by its decoded value or its bytes.
-func (want pairJSON) same(got gossip.Pair) error {
+func (want pairJSON) same(got wire.Pair) error {
 	if got.Key != want.Key || got.Codec != want.Codec || got.Deleted != want.Deleted || got.UpdateTimeMillis != want.Update {
 		return fmt.Errorf("pair %s %s %v %d, want %s %s %v %d", got.Key, got.Codec, got.Deleted, got.UpdateTimeMillis,
 			want.Key, want.Codec, want.Deleted, want.Update)
@@ -65,7 +65,7 @@ func sameValue(codec string, want json.RawMessage, got []byte) error {
 }
 
 // samePairs compares lists; the order counts only when sorted is false.
-func samePairs(want []pairJSON, got []gossip.Pair) error {
+func samePairs(want []pairJSON, got []wire.Pair) error {
 	if len(want) != len(got) {
 		var keys []string
 		for _, p := range got {
@@ -91,7 +91,7 @@ func checkKVPair(c json.RawMessage) error {
 	if err := json.Unmarshal(c, &v); err != nil {
 		return err
 	}
-	var p gossip.Pair
+	var p wire.Pair
 	err := p.UnmarshalBinary(v.Proto)
 	if v.Kind == "invalid" {
 		if err == nil {
@@ -112,12 +112,12 @@ func checkKVPair(c json.RawMessage) error {
 	return checkPairRoundTrip(p)
 }
 
-func checkPairRoundTrip(p gossip.Pair) error {
+func checkPairRoundTrip(p wire.Pair) error {
 	b, err := p.MarshalBinary()
 	if err != nil {
 		return err
 	}
-	var again gossip.Pair
+	var again wire.Pair
 	if err := again.UnmarshalBinary(b); err != nil {
 		return fmt.Errorf("own encoding: %w", err)
 	}
@@ -158,7 +158,7 @@ func checkPushPullState(c json.RawMessage) error {
 }
 
 // receiveAll merges pairs like a node, which skips invalid ones.
-func receiveAll(s *gossip.Store, pairs []gossip.Pair, now time.Time) (changes []*gossip.Change, failed bool) {
+func receiveAll(s *gossip.Store, pairs []wire.Pair, now time.Time) (changes []*gossip.Change, failed bool) {
 	for _, p := range pairs {
 		u, err := s.Decode(p)
 		if err != nil {
@@ -225,11 +225,11 @@ func (s stepJSON) run(store *gossip.Store) (changes []*gossip.Change, failed boo
 	now := time.Unix(s.Now, 0)
 	switch s.Op {
 	case "notify":
-		var p gossip.Pair
+		var p wire.Pair
 		if p.UnmarshalBinary(s.InputB64) != nil {
 			return nil, true
 		}
-		return receiveAll(store, []gossip.Pair{p}, now)
+		return receiveAll(store, []wire.Pair{p}, now)
 	case "merge_remote_state":
 		pairs, err := wire.DecodeState(s.InputB64)
 		changes, failed = receiveAll(store, pairs, now)
@@ -280,8 +280,8 @@ func (s stepJSON) editPartition(d *partition.Desc, id int32, to string, locked b
 
 // broadcasts returns the changes that remain in a queue, in which a later change of a key replaces an earlier one with
 // the same entries. It sorts them by the keys of want.
-func broadcasts(changes []*gossip.Change, want []pairJSON) []gossip.Pair {
-	var pairs []gossip.Pair
+func broadcasts(changes []*gossip.Change, want []pairJSON) []wire.Pair {
+	var pairs []wire.Pair
 	for n, c := range changes {
 		replaced := slices.ContainsFunc(changes[n+1:], func(later *gossip.Change) bool {
 			return later.Key == c.Key && !slices.ContainsFunc(c.Entries, func(e string) bool { return !slices.Contains(later.Entries, e) })
@@ -294,7 +294,7 @@ func broadcasts(changes []*gossip.Change, want []pairJSON) []gossip.Pair {
 	for n, w := range want {
 		place[w.Key] = n
 	}
-	slices.SortStableFunc(pairs, func(a, b gossip.Pair) int { return place[a.Key] - place[b.Key] })
+	slices.SortStableFunc(pairs, func(a, b wire.Pair) int { return place[a.Key] - place[b.Key] })
 	return pairs
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/kv/gossipkv"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
@@ -52,8 +53,8 @@ func FuzzHostileEntries(f *testing.F) {
 		p.Partitions[state] = partition.Partition{ID: state, State: partition.State(state), StateTimestamp: at, Tokens: []uint32{token}}
 		p.Owners[id] = partition.Owner{OwnedPartition: state, State: partition.OwnerState(state), UpdatedTimestamp: at}
 		// An error refuses the whole pair, as for an invalid key.
-		_ = c.Merge(gossip.Pair{Key: key, Codec: ring.Codec, Value: ring.EncodeValue(d)})
-		_ = c.Merge(gossip.Pair{Key: "partitions", Codec: partition.Codec, Value: partition.EncodeValue(p)})
+		_ = c.Merge(wire.Pair{Key: key, Codec: ring.Codec, Value: ring.EncodeValue(d)})
+		_ = c.Merge(wire.Pair{Key: "partitions", Codec: partition.Codec, Value: partition.EncodeValue(p)})
 
 		ctx, cancel := context.WithCancel(t.Context())
 		cancel() // each Run takes the current value and returns

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
@@ -22,7 +23,7 @@ func BenchmarkHeartbeat(b *testing.B) {
 	}
 	s := gossip.NewStore(Codecs(), gossip.StoreOptions{LeftTimeout: 5 * time.Minute, MaxAhead: time.Hour})
 	take := func(d *ring.Desc, now time.Time) *gossip.Change {
-		u, err := s.Decode(gossip.Pair{Key: "ring", Codec: ring.Codec, Value: ring.EncodeValue(d)})
+		u, err := s.Decode(wire.Pair{Key: "ring", Codec: ring.Codec, Value: ring.EncodeValue(d)})
 		if err != nil {
 			b.Fatal(err)
 		}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
@@ -18,7 +19,7 @@ func TestEntriesOfAWrongClockGiveWay(t *testing.T) {
 		for _, id := range ids {
 			d.Instances[id] = ring.Instance{ID: id, Addr: id + ":9095", Timestamp: at.Unix()}
 		}
-		u, err := s.Decode(gossip.Pair{Key: "ring", Codec: ring.Codec, Value: ring.EncodeValue(d)})
+		u, err := s.Decode(wire.Pair{Key: "ring", Codec: ring.Codec, Value: ring.EncodeValue(d)})
 		if err == nil {
 			_, _, err = s.Apply(u, at)
 		}

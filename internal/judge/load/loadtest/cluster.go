@@ -16,6 +16,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 	"github.com/ringctl/ringctl/internal/judge/load"
@@ -89,7 +90,7 @@ func (c *Cluster) Snapshot() *model.Snapshot {
 	}
 	zoneAware := c.Ring.Instances[distributors[0]].Zone != ""
 	c.route(ring.New(c.Ring, ring.Config{ReplicationFactor: 3, ZoneAwareness: zoneAware}))
-	return model.Build(&gossip.View{From: distributors[0], At: time.Now(), Pairs: []gossip.Pair{{Key: key}}},
+	return model.Build(&gossip.View{From: distributors[0], At: time.Now(), Pairs: []wire.Pair{{Key: key}}},
 		model.Options{Mode: model.Observe, Probes: probes, ReplicationFactor: 3, ZoneAware: &zoneAware,
 			HeartbeatTimeout: time.Minute, Values: map[string]model.Value{key: {Ring: c.Ring.Clone()}}})
 }
