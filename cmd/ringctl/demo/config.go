@@ -46,7 +46,7 @@ func writeConfig(dir, writePath, kafka string, heartbeatTimeout time.Duration) e
 	overrides := filepath.Join(dir, "overrides.yaml")
 	ring := fmt.Sprintf("{heartbeat_period: 1s, heartbeat_timeout: %s, auto_forget_unhealthy_periods: 0}", heartbeatTimeout)
 	config := fmt.Sprintf(`multitenancy_enabled: true
-server: {http_listen_address: 127.0.0.1, http_listen_port: ${RINGCTL_DEMO_HTTP}, http_allowed_hosts: [localhost],
+server: {http_listen_address: 127.0.0.1, http_listen_port: ${RINGCTL_DEMO_HTTP},
   grpc_listen_address: 127.0.0.1, grpc_listen_port: ${RINGCTL_DEMO_GRPC}, log_level: info}
 memberlist: {node_name: "${%[1]s}", cluster_label: %[2]s, bind_addr: [127.0.0.1], bind_port: ${RINGCTL_DEMO_GOSSIP}, rejoin_interval: 5s}
 distributor:

@@ -47,9 +47,10 @@ func (e *Exporter) Handler() http.Handler {
 	return mux
 }
 
-// Serve polls and serves until ctx ends, and closes l.
-func (e *Exporter) Serve(ctx context.Context, l net.Listener) error {
-	server := &http.Server{Handler: e.Handler(), ReadHeaderTimeout: 5 * time.Second}
+// Serve polls and serves until ctx ends, and closes l. hosts are the names of the flag --allowed-hosts.
+func (e *Exporter) Serve(ctx context.Context, l net.Listener, hosts ...string) error {
+	handler := httpserve.CheckHosts(l.Addr(), "--allowed-hosts", hosts, e.Handler())
+	server := &http.Server{Handler: handler, ReadHeaderTimeout: 5 * time.Second}
 	ctx, cancel := context.WithCancel(ctx)
 	var wg sync.WaitGroup
 	defer wg.Wait()

@@ -40,8 +40,9 @@ func ServerTLS(certFile, keyFile string) (*tls.Config, error) {
 }
 
 // Serve polls, answers evictions on webhook, and serves /metrics and /ready on status, until ctx ends. It closes both
-// listeners. The guard is ready even if it cannot read the rings, because it must still let other pods go.
-func (g *Guard) Serve(ctx context.Context, webhook, status net.Listener, exporter Exporter) error {
+// listeners. The guard is ready even if it cannot read the rings, because it must still let other pods go. hosts are
+// the names of the flag --allowed-hosts.
+func (g *Guard) Serve(ctx context.Context, webhook, status net.Listener, exporter Exporter, hosts ...string) error {
 	reviews, pages := http.NewServeMux(), http.NewServeMux()
 	reviews.Handle("POST /evictions", g)
 	pages.HandleFunc("GET /ready", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintln(w, "ready") })
@@ -60,6 +61,9 @@ func (g *Guard) Serve(ctx context.Context, webhook, status net.Listener, exporte
 		return nil
 	})
 	for l, handler := range map[net.Listener]http.Handler{webhook: reviews, status: pages} {
+		if httpserve.OnLoopback(l.Addr()) || l == status { // a list for the metrics must not lock out the API server
+			handler = httpserve.CheckHosts(l.Addr(), "--allowed-hosts", hosts, handler)
+		}
 		server := &http.Server{Handler: handler, ReadTimeout: defaultTimeout, IdleTimeout: 2 * time.Minute,
 			ErrorLog: slog.NewLogLogger(g.cfg.Log.Handler(), slog.LevelWarn)}
 		group.Go(func() error {

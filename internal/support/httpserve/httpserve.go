@@ -1,4 +1,4 @@
-// Package httpserve runs an HTTP server for as long as a context lasts.
+// Package httpserve runs an HTTP server for as long as a context lasts, and keeps foreign web pages away from it.
 package httpserve
 
 import (

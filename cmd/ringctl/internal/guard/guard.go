@@ -30,6 +30,7 @@ type guardOptions struct {
 	*cli.Factory
 	guard.Config
 	listen, metrics, cert, key string
+	hosts                      []string
 }
 
 // NewCommand returns ringctl guard.
@@ -64,6 +65,8 @@ your machine, with --kube.`,
 		"`mode` for uploading the data of a pod without a persistent volume before it stops: ignore, report or enforce")
 	flags.StringVar(&o.listen, "listen", ":9443", "`address` of the webhook, whose path is /evictions")
 	flags.StringVar(&o.metrics, "metrics-listen", ":9946", "`address` of /metrics and /ready")
+	flags.StringSliceVar(&o.hosts, "allowed-hosts", nil,
+		"host `names` to respond to, besides localhost and IP addresses (default: all, but none on loopback)")
 	flags.StringVar(&o.cert, "webhook-cert", "", "`file` with the certificate of the webhook")
 	flags.StringVar(&o.key, "webhook-key", "", "`file` with the key of the webhook")
 	flags.StringVar(&o.Name, "name", "ringctl-guard", "`name` in leases and events, the same for all replicas")
@@ -134,5 +137,6 @@ func (o *guardOptions) run(ctx context.Context) error {
 	o.Log.Info("started", "namespace", inside.Name(), "enforce", o.Enforce,
 		"webhook", webhook.Addr().String(), "metrics", status.Addr().String())
 	g := guard.New(o.Config)
-	return g.Serve(ctx, webhook, status, monitor.NewExporter(g, guard.IdleInterval, nil, monitor.Diagnose))
+	exporter := monitor.NewExporter(g, guard.IdleInterval, nil, monitor.Diagnose)
+	return g.Serve(ctx, webhook, status, exporter, o.hosts...)
 }

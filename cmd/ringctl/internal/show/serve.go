@@ -17,6 +17,7 @@ import (
 type serveOptions struct {
 	*cli.Factory
 	listen   string
+	hosts    []string
 	interval time.Duration
 }
 
@@ -37,6 +38,8 @@ ringctl_up is 0. contrib/prometheus contains alerting rules, contrib/grafana a d
 		RunE:    func(c *cobra.Command, _ []string) error { return o.run(c.Context()) },
 	}
 	c.Flags().StringVar(&o.listen, "listen", "127.0.0.1:9946", "`address` to listen on")
+	c.Flags().StringSliceVar(&o.hosts, "allowed-hosts", nil,
+		"host `names` to respond to, besides localhost and IP addresses (default: all, but none on loopback)")
 	c.Flags().Var(cli.DurationValue(&o.interval, 30*time.Second), "interval", "poll interval")
 	return cli.WithRules(c, cli.Unused(cli.FormatFlags), cli.Unused("from kafka-config"))
 }
@@ -53,5 +56,5 @@ func (o *serveOptions) run(ctx context.Context) error {
 	}
 	o.Out.Message("serving http://%s/metrics, polling every %s", l.Addr(), humanize.Duration(every))
 	logError := func(err error) { o.Out.Message("no view: %v", err) }
-	return monitor.NewExporter(cl, every, logError, monitor.Diagnose).Serve(ctx, l)
+	return monitor.NewExporter(cl, every, logError, monitor.Diagnose).Serve(ctx, l, o.hosts...)
 }

@@ -46,7 +46,7 @@ func (r *Receiver) httpServer(e Endpoint, path string, h http.Handler) *http.Ser
 		}
 	})
 	writes := func(*http.Request) auth.Access { return auth.Write }
-	guarded := withCORS(e, r.cfg.Tokens.Handler(writes, routes)) // browsers ask without a token
+	guarded := withKnownHost(e, withCORS(e, r.cfg.Tokens.Handler(writes, routes))) // browsers ask without a token
 	srv := &http.Server{
 		Handler:           r.refusals.handler(e.source(), withHeaders(e.HTTP.ResponseHeaders, guarded)),
 		ConnState:         r.refusals.failedHandshakes(e),

@@ -60,6 +60,10 @@ type Endpoint struct {
 	Wrap     func(net.Listener) net.Listener // replaces the listener of a protocol over TCP; may be nil
 	Options  Options
 	HTTP     HTTPOptions
+	// AllowedHosts are further names under which a protocol over HTTP is served on loopback.
+	AllowedHosts []string
+
+	onLoopback bool // known once the port is bound
 }
 
 func (e Endpoint) isUDP() bool { return e.Protocol == JaegerCompact || e.Protocol == JaegerBinary }
@@ -172,6 +176,7 @@ func (r *Receiver) serverOn(l net.Listener, e Endpoint) server {
 		l = e.Wrap(l)
 	}
 	s := server{protocol: e.Protocol, addr: l.Addr(), close: l.Close}
+	e.onLoopback = httpserve.OnLoopback(s.addr)
 	if e.TLS != nil && !e.isGRPC() {
 		l = tls.NewListener(l, e.TLS)
 	}
