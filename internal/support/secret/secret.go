@@ -3,6 +3,8 @@ package secret
 
 import "log/slog"
 
+const asterisks = "********"
+
 // Secret is a string that is printed as asterisks.
 type Secret string
 
@@ -11,7 +13,7 @@ func (s Secret) String() string {
 	if s == "" {
 		return ""
 	}
-	return "********"
+	return asterisks
 }
 
 // GoString returns asterisks.

@@ -16,6 +16,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/app/config"
 	"github.com/ringctl/ringctl/engine/internal/app/memory"
 	"github.com/ringctl/ringctl/internal/support/folderlock"
+	"github.com/ringctl/ringctl/internal/support/secret"
 )
 
 // Exit codes of tempod.
@@ -29,6 +30,7 @@ const (
 // Main runs the tempod command until ctx ends and returns the exit code. The ready
 // line goes to stdout, logs and errors to stderr.
 func Main(ctx context.Context, build assembly.BuildInfo, args []string, stdout, stderr io.Writer) int {
+	stderr = secret.Writer(stderr)
 	if len(args) > 0 && args[0] == "certs" {
 		return createCertificates(args[1:], stdout, stderr)
 	}

@@ -11,6 +11,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/ringctl/ringctl/engine/internal/app/tempoconfig"
+	"github.com/ringctl/ringctl/internal/support/secret"
 	"github.com/ringctl/ringctl/internal/support/textfile"
 	"github.com/ringctl/ringctl/internal/support/yamltree"
 )
@@ -116,5 +117,5 @@ func (c *Config) String() string {
 	if err := enc.Encode(c); err != nil {
 		return "config: " + err.Error()
 	}
-	return b.String()
+	return secret.HideInURLs(b.String())
 }
