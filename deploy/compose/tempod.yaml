@@ -1,5 +1,6 @@
 server:
   http_listen_address: 0.0.0.0
+  http_allowed_hosts: [tempod] # besides localhost; other names could be those of web pages in your browser
 
 distributor:
   receivers:

@@ -138,7 +138,8 @@ func build(name, version, arch, binary string) (v1.Image, error) {
 	}
 	var env []string
 	if name == server {
-		env = []string{"TEMPOD_DATA_DIR=/var/tempo"}
+		// Nothing outside a container reaches its loopback. Who reaches its ports is decided where it is started.
+		env = []string{"TEMPOD_DATA_DIR=/var/tempo", "TEMPOD_LISTEN_ADDRESS=0.0.0.0"}
 	}
 	return mutate.ConfigFile(image, &v1.ConfigFile{
 		OS: "linux", Architecture: arch,

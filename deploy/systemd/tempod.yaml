@@ -3,6 +3,7 @@
 
 server:
   http_listen_port: 3200 # API and metrics
+  # http_listen_address: 0.0.0.0 # lets other machines read all traces, unless you require tokens; see SECURITY.md
 
 distributor:
   receivers:

@@ -46,7 +46,7 @@
 {{- define "tempod.buildConfig" -}}
   {{- $v := .v -}}
   {{- $trace := dict "wal" (dict "path" "/data/wal") "local" (dict "path" "/data/blocks") -}}
-  {{- $server := dict "http_listen_address" "0.0.0.0" "http_listen_port" 3200 "grpc_listen_address" "0.0.0.0" "grpc_listen_port" 9095
+  {{- $server := dict "http_listen_address" "0.0.0.0" "http_listen_port" 3200 "grpc_listen_port" 9095
       "log_level" (dig "server" "logLevel" "info" $v) "log_format" (dig "server" "logFormat" "logfmt" $v) -}}
   {{- $file := dict "multitenancy_enabled" $v.multitenancyEnabled "server" $server "shutdown_delay" "5s"
       "storage" (dict "trace" (mustMergeOverwrite $trace (omit $v.storage.trace "block" "search" "pool")))

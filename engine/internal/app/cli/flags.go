@@ -21,6 +21,7 @@ type options struct {
 	file            string
 	expand          bool
 	dataDir, target string
+	listenAddress   string
 	version, verify bool
 	migrate         bool
 	health          bool
@@ -59,6 +60,7 @@ func parseArgs(args []string, env func(string) (string, bool), stderr io.Writer)
 	}
 	o.target = tempoconfig.CurrentTarget(o.target)
 	o.config = config.Default(o.target, o.dataDir)
+	config.SetListenAddress(&o.config, o.listenAddress)
 	apiServer, _ := env("KUBERNETES_SERVICE_HOST")
 	o.config.Distributor.ReadyWithoutReplicas = apiServer != ""
 	var err error
@@ -77,7 +79,14 @@ func parseArgs(args []string, env func(string) (string, bool), stderr io.Writer)
 	if err := applyEnv(o.flags(&o.config), env); err != nil {
 		return nil, err
 	}
-	return o, o.flags(&o.config).Parse(args)
+	if err := o.flags(&o.config).Parse(args); err != nil {
+		return nil, err
+	}
+	if slices.Contains(given, "listen.address") && o.config.Clustered() && o.config.ListenHost() != "" {
+		return nil, errors.New("--listen.address has no effect while memberlist.bind_addr is a loopback address; " +
+			"use server.http_listen_address and the endpoints of the receivers")
+	}
+	return o, nil
 }
 
 // checkEffect refuses a flag on the command line that would have no effect. Variables are not checked, because they
@@ -116,6 +125,8 @@ func (o *options) flags(c *config.Config) *flag.FlagSet {
 	fs.BoolVar(&o.version, "version", o.version, "print the version and exit")
 	fs.BoolVar(&o.stdinEOF, "stop-on-stdin-eof", o.stdinEOF, "shut down when standard input is closed, for programs that start tempod")
 	fs.StringVar(&o.dataDir, "data.dir", o.dataDir, "keep WAL, blocks and tokens under `DIR`")
+	fs.StringVar(&o.listenAddress, "listen.address", o.listenAddress,
+		"`HOST` of the HTTP API and the receivers that have no configured address; 0.0.0.0 admits other machines")
 	fs.StringVar(&o.target, "target", o.target, "run these components: a comma-separated `LIST` of "+strings.Join(config.Targets(), ", "))
 	bindFlags(fs, c)
 	bindTempoFlags(fs, c)

@@ -47,6 +47,8 @@ type Config struct {
 
 	warnings []string // about keys of Tempo, for the log
 	file     string   // from which it was read
+
+	listenHost string // see SetListenAddress
 }
 
 // InstanceConfig identifies this process in the rings that it joins.
@@ -75,8 +77,9 @@ type ServerConfig struct {
 	HTTPPort    int    `yaml:"http_listen_port"`
 	GRPCAddress string `yaml:"grpc_listen_address"`
 	GRPCPort    int    `yaml:"grpc_listen_port"`
-	// AllowedHosts lists the names under which the HTTP API responds, such as tempo.example.org or *.example.org,
-	// besides IP addresses, localhost and the name of the machine. Empty: all names.
+	// AllowedHosts lists the names under which the HTTP API, the admin listener and receivers on loopback respond,
+	// such as tempo.example.org or *.example.org, besides IP addresses, localhost and the name of the machine. Empty:
+	// no other names on loopback, and all names beyond it.
 	AllowedHosts *[]string `yaml:"http_allowed_hosts,omitempty"`
 	// HTTPTLS and GRPCTLS replace the certificates of the tls block for these ports.
 	HTTPTLS *security.ListenerConfig `yaml:"http_tls_config,omitempty"`

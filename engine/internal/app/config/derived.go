@@ -1,6 +1,7 @@
 package config
 
 import (
+	"cmp"
 	"net"
 	"slices"
 	"strings"
@@ -26,20 +27,27 @@ func (c *Config) ReplicationFactor() int {
 	}
 }
 
-// autoHost is the host of listeners that follow [Config.ListenHost].
+// autoHost is the host of receivers that follow [Config.APIHost].
 const autoHost = "auto"
 
-// APIHost returns the host of the HTTP API without a configured one. As in Tempo, a process with a configuration file listens on
-// all interfaces.
+// SetListenAddress sets the host of the HTTP API and the receivers for which the configuration names none. It is not a
+// key, because the image sets it from the environment, which would override the same key in a user's file.
+func SetListenAddress(c *Config, host string) { c.listenHost = strings.Trim(host, "[]") }
+
+// APIHost returns the host of the HTTP API and the receivers, if they have no configured one. It is that of
+// [SetListenAddress], or else that of [Config.ListenHost]. A cluster that was bound to loopback stays there.
 func (c *Config) APIHost() string {
-	if c.file != "" && !c.Clustered() {
-		return ""
+	host := c.ListenHost()
+	if c.Clustered() && host != "" {
+		return host
 	}
-	return c.ListenHost()
+	return cmp.Or(c.listenHost, host)
 }
 
-// ListenHost returns the host of other listeners without a configured one: loopback for a process that is alone or that only processes
-// on the same machine can join, otherwise all interfaces.
+// ListenHost returns the host of the gRPC port, if it has no configured one: loopback for a process that is alone or
+// that only processes on the same machine can join, otherwise all interfaces. The address of the API must not change
+// it, because the calls between nodes bypass the tokens of tenants. Grafana does not need this port, since the HTTP
+// port streams results too.
 func (c *Config) ListenHost() string {
 	if !c.Clustered() {
 		return Loopback()
@@ -67,7 +75,7 @@ func Loopback() string {
 // listenAddress returns the address of a receiver's endpoint.
 func (c *Config) listenAddress(endpoint string) string {
 	if port, ok := strings.CutPrefix(endpoint, autoHost+":"); ok {
-		return net.JoinHostPort(c.ListenHost(), port)
+		return net.JoinHostPort(c.APIHost(), port)
 	}
 	return endpoint
 }

@@ -32,8 +32,8 @@ type ReceiversConfig struct {
 	MaxMessageBytes int                   `yaml:"max_message_bytes"`
 }
 
-// EndpointConfig configures a listener: host:port. An empty endpoint disables it; the host "auto" is this machine only for a
-// process that is alone, and every interface in a cluster.
+// EndpointConfig configures a listener: host:port. An empty endpoint disables it; the host "auto" is that of
+// --listen.address, or else loopback for a process that is alone, and every interface in a cluster.
 type EndpointConfig struct {
 	Endpoint string                   `yaml:"endpoint"`
 	TLS      *security.ListenerConfig `yaml:"tls,omitempty"` // replaces the certificates of the tls block
@@ -64,6 +64,7 @@ func Listeners(c *Config) (out []Listener) {
 		if e != nil {
 			add(protocol, &e.EndpointConfig, fallback)
 			out[len(out)-1].CORS, out[len(out)-1].HTTP = e.CORS, e.HTTP
+			out[len(out)-1].AllowedHosts = c.Server.Hosts()
 		}
 	}
 	r := &c.Distributor.Receivers
