@@ -111,11 +111,32 @@ func schema() tempoconfig.Schema {
 
 // String returns the configuration as YAML, without secrets.
 func (c *Config) String() string {
+	var root yaml.Node
+	if err := root.Encode(c); err != nil {
+		return "config: " + err.Error()
+	}
+	hideParameters(&root)
 	var b strings.Builder
 	enc := yaml.NewEncoder(&b)
 	enc.SetIndent(2)
-	if err := enc.Encode(c); err != nil {
+	if err := enc.Encode(&root); err != nil {
 		return "config: " + err.Error()
 	}
 	return secret.HideInURLs(b.String())
+}
+
+// hideParameters hides the values in the maps of further parameters for OAuth. Their type is that of plain text, but
+// providers want passwords and assertions there.
+func hideParameters(n *yaml.Node) {
+	for _, child := range n.Content {
+		hideParameters(child)
+	}
+	for _, key := range []string{"endpoint_params", "sasl_oauthbearer_extensions"} {
+		if parameters := yamltree.Get(n, key); parameters != nil {
+			for i := 1; i < len(parameters.Content); i += 2 {
+				value := parameters.Content[i]
+				value.SetString(Secret(value.Value).String())
+			}
+		}
+	}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/prometheus/prometheus/model/relabel"
 
 	"github.com/ringctl/ringctl/internal/spans/tenant"
+	"github.com/ringctl/ringctl/internal/support/secret"
 )
 
 // EndpointConfig names a receiver of samples. Keys are those of remote_write in a Prometheus configuration.
@@ -65,7 +66,8 @@ func (c *EndpointConfig) UnmarshalYAML(decode func(any) error) error {
 func (c *EndpointConfig) Validate() error {
 	var errs []error
 	if u, err := url.Parse(c.URL); err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
-		errs = append(errs, fmt.Errorf("url is %q; use the form http://host:port/api/v1/write", c.URL))
+		errs = append(errs, fmt.Errorf("url is %q; use the form http://host:port/api/v1/write",
+			secret.HideInURLs(c.URL)))
 	}
 	if err := remote.WriteMessageType(c.ProtobufMessage).Validate(); err != nil {
 		errs = append(errs, fmt.Errorf("protobuf_message is %q; use %s or %s",

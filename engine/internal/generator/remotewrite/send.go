@@ -62,7 +62,7 @@ func (s *sender) sendAll(ctx context.Context, collected time.Time, version strin
 	}
 	shards.Wait()
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
-		s.w.log.Error("remote write dropped samples older than sample_age_limit", "tenant", s.tenant, "url", s.endpoint.URL)
+		s.w.log.Error("remote write dropped samples older than sample_age_limit", "tenant", s.tenant, "url", s.url)
 	}
 }
 
@@ -84,7 +84,7 @@ func (s *sender) send(ctx context.Context, version string, packed []byte) {
 	_, err = s.api.Write(ctx, kind, remote.WriteModeNone, encoded(request), remote.WithWriteRetryCallback(func(err error) {
 		s.w.metrics.retries.WithLabelValues(s.tenant).Inc()
 		if ctx.Err() == nil && !s.failing.Swap(true) {
-			s.w.log.Warn("remote write fails, samples are kept and sent later", "tenant", s.tenant, "url", s.endpoint.URL, "err", err)
+			s.w.log.Warn("remote write fails, samples are kept and sent later", "tenant", s.tenant, "url", s.url, "err", err)
 		}
 	}))
 	switch {
@@ -93,11 +93,11 @@ func (s *sender) send(ctx context.Context, version string, packed []byte) {
 	case err != nil && ctx.Err() != nil:
 	case err != nil:
 		s.w.metrics.dropped.WithLabelValues(s.tenant, "refused").Inc()
-		s.w.log.Error("remote write refused samples", "tenant", s.tenant, "url", s.endpoint.URL, "err", err)
+		s.w.log.Error("remote write refused samples", "tenant", s.tenant, "url", s.url, "err", err)
 	default:
 		s.w.metrics.sent.WithLabelValues(s.tenant).Inc()
 		if s.failing.Swap(false) {
-			s.w.log.Info("remote write works again", "tenant", s.tenant, "url", s.endpoint.URL)
+			s.w.log.Info("remote write works again", "tenant", s.tenant, "url", s.url)
 		}
 	}
 }

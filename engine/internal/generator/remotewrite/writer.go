@@ -29,6 +29,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/support/checksum"
 	"github.com/ringctl/ringctl/internal/spans/tenant"
+	"github.com/ringctl/ringctl/internal/support/secret"
 )
 
 // Config configures a [Writer].
@@ -59,6 +60,7 @@ type sender struct {
 	w        *Writer
 	tenant   string
 	endpoint *EndpointConfig
+	url      string // of the endpoint, without credentials
 	api      *remote.API
 	failing  atomic.Bool // the log says so
 }
@@ -69,11 +71,11 @@ func Open(cfg Config, log *slog.Logger, reg prometheus.Registerer) (*Writer, err
 	w.metrics = newMetrics(w, reg)
 	for _, e := range cfg.Endpoints {
 		if err := e.validateRelabel(); err != nil {
-			return nil, fmt.Errorf("remote write to %s: %w", e.URL, err)
+			return nil, fmt.Errorf("remote write to %s: %w", secret.HideInURLs(e.URL), err)
 		}
 		client, err := newClient(context.Background(), &e)
 		if err != nil {
-			return nil, fmt.Errorf("remote write to %s: %w", e.URL, err)
+			return nil, fmt.Errorf("remote write to %s: %w", secret.HideInURLs(e.URL), err)
 		}
 		w.clients = append(w.clients, client)
 	}
@@ -118,9 +120,10 @@ func (w *Writer) open(tenantID string) error {
 		if retry := e.Queue.RetryOn429; retry != nil && !*retry {
 			options = append(options, remote.WithAPINoRetryOnRateLimit())
 		}
+		s.url = secret.HideInURLs(e.URL)
 		s.api, err = remote.NewAPI(e.URL, options...)
 		if err != nil {
-			return fmt.Errorf("remote write to %s: %w", e.URL, err)
+			return fmt.Errorf("remote write to %s: %w", secret.HideInURLs(e.URL), err)
 		}
 		senders = append(senders, s)
 	}
@@ -199,7 +202,7 @@ func (s *sender) append(samples *Samples) error {
 	removed, err := s.push(version, packed)
 	if removed > 0 {
 		s.w.metrics.dropped.WithLabelValues(s.tenant, "queue_full").Add(float64(removed))
-		s.w.log.Error("remote-write queue is full, the oldest samples were dropped", "tenant", s.tenant, "url", s.endpoint.URL, "collections", removed)
+		s.w.log.Error("remote-write queue is full, the oldest samples were dropped", "tenant", s.tenant, "url", s.url, "collections", removed)
 	}
 	return err
 }

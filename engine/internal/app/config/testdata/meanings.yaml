@@ -36,7 +36,7 @@ config.MemoryConfig:
   automemlimit_enabled: Derive the soft memory limit from the cgroup's limit.
   automemlimit_ratio: The share of the cgroup's limit that becomes the soft limit.
 config.EndpointConfig:
-  endpoint: The host:port to listen on; the host auto is that of --listen.address, or else all interfaces in a cluster, otherwise loopback.
+  endpoint: The host:port to listen on; the host auto is that of --listen.address, or else all interfaces in a cluster and loopback outside one.
 receiver.CORS:
   allowed_origins: Origins of the pages that may send spans; an asterisk matches any text.
   allowed_headers: Request headers that pages may send in addition to the usual ones.
