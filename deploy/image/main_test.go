@@ -37,3 +37,30 @@ func TestLayoutHasEachArchitectureOnce(t *testing.T) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }
+
+func TestTheImageOpensTheAPIAndTheReceivers(t *testing.T) {
+	dir := t.TempDir()
+	if err := run(dir, "tempod", "1.2.3", "amd64", "main.go"); err != nil {
+		t.Fatal(err)
+	}
+	top, err := layout.ImageIndexFromPath(filepath.Join(dir, "tempod"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	all := func(v1.Descriptor) bool { return true }
+	indexes, err := partial.FindIndexes(top, all)
+	if err != nil {
+		t.Fatal(err)
+	}
+	images, err := partial.FindImages(indexes[0], all)
+	if err != nil {
+		t.Fatal(err)
+	}
+	file, err := images[0].ConfigFile()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !slices.Contains(file.Config.Env, "TEMPOD_LISTEN_ADDRESS=0.0.0.0") {
+		t.Errorf("got the environment %q", file.Config.Env)
+	}
+}

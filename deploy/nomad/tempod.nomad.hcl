@@ -35,7 +35,7 @@ job "tempod" {
       config {
         image = "ghcr.io/ringctl/tempod:0.8.0" # Nomad would always pull the tag latest
         ports = ["http", "otlp_grpc", "otlp_http"]
-        args  = ["--config.file=/local/tempod.yaml", "--data.dir=/data"]
+        args  = ["--config.file=/local/tempod.yaml", "--data.dir=/data", "--listen.address=0.0.0.0"]
       }
 
       volume_mount {
@@ -46,8 +46,6 @@ job "tempod" {
       template {
         destination = "local/tempod.yaml"
         data        = <<-EOF
-          server:
-            http_listen_address: 0.0.0.0
           distributor:
             receivers:
               otlp:

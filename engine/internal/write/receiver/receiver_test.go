@@ -327,7 +327,7 @@ func TestHTTPResponseAfterSlowPush(t *testing.T) {
 			l <- theirs
 			done := make(chan error)
 			go func() { done <- srv.Serve(l) }()
-			go io.WriteString(ours, "POST /v1/traces HTTP/1.1\r\nHost: x\r\nContent-Type: application/x-protobuf\r\nContent-Length: 0\r\nConnection: close\r\n\r\n") //nolint:errcheck // the response shows it
+			go io.WriteString(ours, "POST /v1/traces HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/x-protobuf\r\nContent-Length: 0\r\nConnection: close\r\n\r\n") //nolint:errcheck // the response shows it
 			resp, readErr := http.ReadResponse(bufio.NewReader(ours), nil)
 			want := http.StatusOK
 			if err != nil {
@@ -389,7 +389,7 @@ func TestShutdownTimeout(t *testing.T) {
 		ctx, stop := context.WithCancel(t.Context())
 		done := make(chan error, 1)
 		go func() { done <- r.Run(ctx) }()
-		export := "POST /v1/traces HTTP/1.1\r\nHost: x\r\nContent-Type: application/x-protobuf\r\nContent-Length: 0\r\n\r\n"
+		export := "POST /v1/traces HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/x-protobuf\r\nContent-Length: 0\r\n\r\n"
 		for _, c := range []struct {
 			to   *chanListener
 			says string
