@@ -12,13 +12,16 @@ import (
 const OtherTenants = "*"
 
 // shardSizes returns the shard sizes that tempod's distributors report: the default, and those of the tenants that any process
-// names. known is false without such a distributor.
+// names. known is false without such a distributor, and if a process has hidden some tenants.
 func (p *Probes) shardSizes() (usual int, byTenant map[string]int, known bool) {
 	byTenant = map[string]int{}
 	for _, decides := range []bool{false, true} {
 		for _, process := range p.Processes {
 			if process.Report == nil || process.Report.Ingesters == nil || process.Runs("distributor") != decides {
 				continue
+			}
+			if process.Report.Ingesters.ShardsHidden {
+				return 0, map[string]int{}, false
 			}
 			for id, size := range process.Report.Ingesters.ShardSizes {
 				byTenant[Printable(id)] = size

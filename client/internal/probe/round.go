@@ -111,7 +111,7 @@ func (r *round) probeURL(ctx context.Context, base string) {
 func (r *round) probeNode(ctx context.Context, n model.Node) bool {
 	pr, overHTTP := r.prober, len(r.prober.URLs) > 0
 	if !overHTTP && n.Instance != "" {
-		report, err := pr.Net.CallNode(ctx, n.Addr, ringapi.NodeRequest{})
+		report, err := pr.Net.DescribeNode(ctx, n.Addr, n.HTTPPort)
 		if err != nil {
 			r.fail(n.Addr, err)
 			return false

@@ -12,6 +12,8 @@ import (
 	"maps"
 	"net"
 	"net/http"
+	"strconv"
+	"sync"
 	"time"
 
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
@@ -41,6 +43,8 @@ type Network struct {
 	HTTP   *http.Client
 	// Now is the clock that dates the responses.
 	Now func() time.Time
+
+	passes sync.Map // of [ringapi.Node].Pass, by the HOST:PORT of the HTTP port
 }
 
 // NewHTTPClient returns a client that connects through a tunnel or, if that is nil, as the environment says.
@@ -69,10 +73,27 @@ func (n *Network) Dial(ctx context.Context, addr string) (net.Conn, error) {
 
 // CallNode sends a request to the gossip port of a tempod.
 func (n *Network) CallNode(ctx context.Context, addr string, req ringapi.NodeRequest) (*ringapi.Node, error) {
+	return n.callNode(ctx, addr, req, 0)
+}
+
+// DescribeNode reads the description of a tempod from its gossip port. Later requests to its HTTP port show the pass
+// from that description, so that they need no token to see all tenants.
+func (n *Network) DescribeNode(ctx context.Context, addr string, httpPort int) (*ringapi.Node, error) {
+	return n.callNode(ctx, addr, ringapi.NodeRequest{}, httpPort)
+}
+
+// callNode never returns the pass, because reports are printed and saved.
+func (n *Network) callNode(
+	ctx context.Context, addr string, req ringapi.NodeRequest, httpPort int,
+) (*ringapi.Node, error) {
 	var report ringapi.Node
 	if err := n.Gossip(ExchangeTimeout).Call(ctx, addr, req, &report); err != nil {
 		return nil, Printable(err)
 	}
+	if report.Pass != "" && httpPort != 0 {
+		n.passes.Store(net.JoinHostPort(Host(addr), strconv.Itoa(httpPort)), report.Pass)
+	}
+	report.Pass = ""
 	return &report, nil
 }
 
@@ -83,6 +104,9 @@ func (n *Network) Do(ctx context.Context, method, url string, header http.Header
 		return nil, err
 	}
 	maps.Copy(req.Header, header)
+	if pass, ok := n.passes.Load(req.URL.Host); ok {
+		req.Header.Set(ringapi.PassHeader, pass.(string))
+	}
 	return n.HTTP.Do(req)
 }
 

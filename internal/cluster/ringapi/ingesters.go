@@ -12,6 +12,8 @@ type IngesterView struct {
 	// and those with a shard and recent spans here.
 	ShardSize  int            `json:"shardSize,omitempty"`
 	ShardSizes map[string]int `json:"shardSizes,omitempty"`
+	// ShardsHidden is true if ShardSizes lacks tenants that the caller may not see.
+	ShardsHidden bool `json:"shardsHidden,omitempty"`
 	// Own describes the ingester of the process; nil if it runs none.
 	Own *IngesterStatus `json:"own,omitempty"`
 }

@@ -7,6 +7,9 @@ import (
 // PathNode is the path of the responding process: GET returns a [Node].
 const PathNode = Prefix + "/node"
 
+// PassHeader is the header of an HTTP request that holds [Node].Pass.
+const PassHeader = "X-Tempod-Pass"
+
 // Node describes a tempod process: the inputs of safety decisions that no ring contains.
 type Node struct {
 	Product string `json:"product"`
@@ -19,6 +22,9 @@ type Node struct {
 	NotReady string `json:"notReady,omitempty"`
 	// HTTPS is true if its HTTP port uses TLS.
 	HTTPS bool `json:"https,omitempty"`
+	// Pass lets HTTP requests to this process see all tenants in its metrics and write limits, if clients need tokens.
+	// Only the gossip port reveals it, whose callers can read the spans of all tenants anyway.
+	Pass string `json:"pass,omitempty"`
 	// OTLPPort is the port of its OTLP/HTTP receiver; 0 if it has none.
 	OTLPPort int `json:"otlpHttpPort,omitempty"`
 	// Settings are the effective settings of its rings, as YAML under the keys of the configuration.

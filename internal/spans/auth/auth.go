@@ -173,6 +173,16 @@ func (t *Tokens) IsAdmin(token string) bool {
 	return found != nil && len(found.Tenants) == 0 && slices.Contains(found.Access, Admin)
 }
 
+// Readable returns the tenants whose data the token in an Authorization header may read. It returns none for a token
+// that is missing or invalid.
+func (t *Tokens) Readable(authorization string) (tenants []string, all bool) {
+	found := t.find(credential(authorization))
+	if found == nil || !found.allows(Read) {
+		return nil, false
+	}
+	return found.Tenants, len(found.Tenants) == 0
+}
+
 // The errors of [Tokens.authorize].
 var (
 	errNoToken = errors.New("no token: send Authorization: Bearer with a token of the server's token file " +
