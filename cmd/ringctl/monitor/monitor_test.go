@@ -3,6 +3,7 @@ package monitor_test
 import (
 	"context"
 	"errors"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -116,6 +117,36 @@ func TestWorstViewCounts(t *testing.T) {
 			if !strings.Contains(page.String(), want) {
 				t.Errorf("%q is missing in\n%s", want, page.String())
 			}
+		}
+	}
+}
+
+func TestForeignHostsAreRefusedOnLoopback(t *testing.T) {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	e := monitor.NewExporter(&source{views: []*model.Snapshot{snapshot()}}, time.Hour, func(error) {}, nil)
+	ended := make(chan error, 1)
+	go func() { ended <- e.Serve(t.Context(), l, "proxy.example") }()
+	t.Cleanup(func() {
+		if err := <-ended; err != nil {
+			t.Error(err)
+		}
+	})
+	for host, want := range map[string]int{"localhost": 200, "proxy.example": 200, "news.example": 421} {
+		req, err := http.NewRequestWithContext(t.Context(), http.MethodGet, "http://"+l.Addr().String()+"/metrics", nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		req.Host = host
+		resp, err := http.DefaultClient.Do(req)
+		if err != nil {
+			t.Fatal(err)
+		}
+		resp.Body.Close()
+		if resp.StatusCode != want {
+			t.Errorf("%s: got status %d, want %d", host, resp.StatusCode, want)
 		}
 	}
 }

@@ -66,7 +66,7 @@ your machine, with --kube.`,
 	flags.StringVar(&o.listen, "listen", ":9443", "`address` of the webhook, whose path is /evictions")
 	flags.StringVar(&o.metrics, "metrics-listen", ":9946", "`address` of /metrics and /ready")
 	flags.StringSliceVar(&o.hosts, "allowed-hosts", nil,
-		"host `names` to respond to, besides localhost and IP addresses (default: all, but none on loopback)")
+		"host `names` to accept besides localhost and IP addresses; beyond loopback, the default is all")
 	flags.StringVar(&o.cert, "webhook-cert", "", "`file` with the certificate of the webhook")
 	flags.StringVar(&o.key, "webhook-key", "", "`file` with the key of the webhook")
 	flags.StringVar(&o.Name, "name", "ringctl-guard", "`name` in leases and events, the same for all replicas")

@@ -39,7 +39,7 @@ ringctl_up is 0. contrib/prometheus contains alerting rules, contrib/grafana a d
 	}
 	c.Flags().StringVar(&o.listen, "listen", "127.0.0.1:9946", "`address` to listen on")
 	c.Flags().StringSliceVar(&o.hosts, "allowed-hosts", nil,
-		"host `names` to respond to, besides localhost and IP addresses (default: all, but none on loopback)")
+		"host `names` to accept besides localhost and IP addresses; beyond loopback, the default is all")
 	c.Flags().Var(cli.DurationValue(&o.interval, 30*time.Second), "interval", "poll interval")
 	return cli.WithRules(c, cli.Unused(cli.FormatFlags), cli.Unused("from kafka-config"))
 }
