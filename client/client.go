@@ -50,7 +50,7 @@ func New(cfg Config) (*Client, error) {
 	}}
 	c.watcher.Cluster = c.cluster
 	c.topic = &topic.Reader{Net: n, Prober: c.prober, KafkaConfig: cfg.KafkaConfig,
-		URLs: slices.Concat(cfg.KafkaStatus, cfg.HTTP)}
+		URLs: n.TakeLogins(slices.Concat(cfg.KafkaStatus, cfg.HTTP))}
 	if p, ok := cfg.Platform.(interface{ DialsDirectly() bool }); ok {
 		c.topic.Inside = p.DialsDirectly()
 	}
@@ -68,8 +68,9 @@ func (c *Client) connect() {
 		c.source = &source.Store{Net: c.net, Server: *server, Prefixes: cfg.KVPrefixes}
 		c.prober.Server, c.leases.Rings = server, server
 	case len(cfg.HTTP) > 0:
-		c.source = &source.HTTP{Gossip: nodes, URLs: cfg.HTTP, Product: cfg.Product}
-		c.prober.URLs, c.leases.NoGossip = cfg.HTTP, true
+		urls := c.net.TakeLogins(cfg.HTTP)
+		c.source = &source.HTTP{Gossip: nodes, URLs: urls, Product: cfg.Product}
+		c.prober.URLs, c.leases.NoGossip = urls, true
 		httpTunnel = nil // the user has named URLs that are valid here
 	case cfg.Platform != nil:
 		nodes.Discover = cfg.Platform.Seeds

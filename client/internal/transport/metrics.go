@@ -8,6 +8,8 @@ import (
 	dto "github.com/prometheus/client_model/go"
 	"github.com/prometheus/common/expfmt"
 	prommodel "github.com/prometheus/common/model"
+
+	"github.com/ringctl/ringctl/internal/support/secret"
 )
 
 // Metrics are the Prometheus metrics of the process at a base URL.
@@ -35,7 +37,7 @@ func (n *Network) Metrics(ctx context.Context, urls []string) ([]Metrics, Failur
 		if err != nil {
 			return Metrics{}, fmt.Errorf("read %s/metrics: %w", base, err)
 		}
-		return Metrics{base, families}, nil
+		return Metrics{secret.HideInURLs(base), families}, nil
 	})
 }
 

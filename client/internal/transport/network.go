@@ -12,6 +12,7 @@ import (
 	"maps"
 	"net"
 	"net/http"
+	"net/url"
 	"strconv"
 	"sync"
 	"time"
@@ -44,7 +45,8 @@ type Network struct {
 	// Now is the clock that dates the responses.
 	Now func() time.Time
 
-	passes sync.Map // of [ringapi.Node].Pass, by the HOST:PORT of the HTTP port
+	logins map[string]*url.Userinfo // by scheme and host
+	passes sync.Map                 // of [ringapi.Node].Pass, by the HOST:PORT of the HTTP port
 }
 
 // NewHTTPClient returns a client that connects through a tunnel or, if that is nil, as the environment says.
@@ -107,6 +109,7 @@ func (n *Network) Do(ctx context.Context, method, url string, header http.Header
 	if pass, ok := n.passes.Load(req.URL.Host); ok {
 		req.Header.Set(ringapi.PassHeader, pass.(string))
 	}
+	n.addLogin(req)
 	return n.HTTP.Do(req)
 }
 

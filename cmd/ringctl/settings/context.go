@@ -18,6 +18,7 @@ import (
 
 	"github.com/ringctl/ringctl/internal/support/durable"
 	"github.com/ringctl/ringctl/internal/support/humanize"
+	"github.com/ringctl/ringctl/internal/support/secret"
 	"github.com/ringctl/ringctl/internal/support/textfile"
 )
 
@@ -99,7 +100,7 @@ func (c *Context) Addresses() string {
 	case len(c.Etcd) > 0:
 		return "etcd:" + strings.Join(c.Etcd, ",")
 	}
-	return strings.Join(append(slices.Clone(c.Seeds), c.HTTP...), ",")
+	return secret.HideInURLs(strings.Join(append(slices.Clone(c.Seeds), c.HTTP...), ","))
 }
 
 // File is the context file.

@@ -15,6 +15,7 @@ import (
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/settings"
+	"github.com/ringctl/ringctl/internal/support/secret"
 )
 
 // Connection selects the cluster: flags over environment variables over the context in use.
@@ -143,7 +144,7 @@ func (c *Connection) SelectingFlags() []string {
 	add("--kube", c.Kube)
 	add("--kube-selector", c.KubeSelector)
 	add("--seeds", strings.Join(c.seeds, ","))
-	add("--http", strings.Join(c.HTTP, ","))
+	add("--http", secret.HideInURLs(strings.Join(c.HTTP, ",")))
 	add("--etcd", strings.Join(c.Etcd, ","))
 	add("--consul", c.Consul)
 	add("--kv-prefix", strings.Join(c.kvPrefixes, ","))

@@ -12,6 +12,7 @@ import (
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/monitor"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
+	"github.com/ringctl/ringctl/internal/support/secret"
 )
 
 // Failure is the error of a command: a document of kind Error.
@@ -43,11 +44,11 @@ func (p *Printer) ExitCode(ctx context.Context, err error) int {
 		// It goes to standard error, so that a program never takes it for an empty result.
 		d := &render.Document{Kind: "Error", Data: Failure{code.String(), code.Exit(), message, hint}}
 		asJSON, _ := render.ParseFormat("json")
-		_ = asJSON.Write(p.env.Stderr, d, render.Layout{}, true) // the exit code remains
+		_ = asJSON.Write(secret.Writer(p.env.Stderr), d, render.Layout{}, true) // the exit code remains
 		return code.Exit()
 	}
 	if errors.Is(ctx.Err(), context.Canceled) {
-		fmt.Fprintln(p.env.Stderr, message)
+		fmt.Fprintln(p.env.Stderr, secret.HideInURLs(message))
 		return code.Exit()
 	}
 	prefix := "error:"

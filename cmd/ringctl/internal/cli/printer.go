@@ -11,6 +11,7 @@ import (
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
+	"github.com/ringctl/ringctl/internal/support/secret"
 )
 
 // Printer writes documents to standard output and messages to standard error.
@@ -76,7 +77,7 @@ func (p *Printer) Width(terminal bool) int {
 
 // ToStderr prints a line to standard error, wrapped in a terminal.
 func (p *Printer) ToStderr(line string) {
-	fmt.Fprintln(p.env.Stderr, render.Wrap(line, p.Width(p.env.StderrTerminal)))
+	fmt.Fprintln(p.env.Stderr, render.Wrap(secret.HideInURLs(line), p.Width(p.env.StderrTerminal)))
 }
 
 // Message prints a line to standard error unless --quiet is set.

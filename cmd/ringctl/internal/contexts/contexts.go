@@ -3,6 +3,7 @@ package contexts
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -12,6 +13,7 @@ import (
 	"github.com/ringctl/ringctl/cmd/ringctl/internal/traces"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
 	"github.com/ringctl/ringctl/cmd/ringctl/settings"
+	"github.com/ringctl/ringctl/internal/support/secret"
 )
 
 // NewCommand returns ringctl context.
@@ -39,6 +41,16 @@ type Item struct {
 	settings.Context
 }
 
+// withoutPasswords returns a context whose URLs can be printed.
+func withoutPasswords(x settings.Context) settings.Context {
+	x.HTTP = slices.Clone(x.HTTP)
+	for i := range x.HTTP {
+		x.HTTP[i] = secret.HideInURLs(x.HTTP[i])
+	}
+	x.Traces.API, x.Traces.OTLP = secret.HideInURLs(x.Traces.API), secret.HideInURLs(x.Traces.OTLP)
+	return x
+}
+
 func newContextListCommand(f *cli.Factory) *cobra.Command {
 	return cli.WithRules(&cobra.Command{
 		Use: "list", Short: "List the contexts", Example: "  ringctl context list -o wide",
@@ -51,7 +63,7 @@ func newContextListCommand(f *cli.Factory) *cobra.Command {
 			items := []Item{}
 			for _, name := range file.Names() {
 				x := file.Contexts[name]
-				items = append(items, Item{Name: name, Current: name == file.Current, Context: x})
+				items = append(items, Item{Name: name, Current: name == file.Current, Context: withoutPasswords(x)})
 				current := ""
 				if name == file.Current {
 					current = "*"

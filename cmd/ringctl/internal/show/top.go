@@ -12,6 +12,7 @@ import (
 	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/cmd/ringctl/internal/traces"
 	"github.com/ringctl/ringctl/cmd/ringctl/settings"
+	"github.com/ringctl/ringctl/internal/support/secret"
 )
 
 // topOptions are the flags of ringctl top.
@@ -73,6 +74,7 @@ func (o *topOptions) open(ctx context.Context, f *cli.Factory) (cli.Cluster, err
 		return cli.Cluster{}, err
 	}
 	name := cl.Config().Consul + strings.Join(slices.Concat(cl.Config().Seeds, cl.Config().HTTP, cl.Config().Etcd), ",")
+	name = secret.HideInURLs(name)
 	if p := cl.Config().Platform; p != nil {
 		name = p.Name()
 	}
