@@ -9,6 +9,8 @@ distributor:
         grpc: {endpoint: "0.0.0.0:4317"}
         http: {endpoint: "0.0.0.0:4318"}
 
-backend_worker:
-  compaction:
-    block_retention: 48h
+# Traces are deleted after 14 days, unless you set another retention. This file sets none, so that a fresh copy of it
+# cannot shorten yours.
+# backend_worker:
+#   compaction:
+#     block_retention: 2160h

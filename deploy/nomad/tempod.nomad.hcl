@@ -52,9 +52,11 @@ job "tempod" {
                 protocols:
                   grpc: {endpoint: "0.0.0.0:4317"}
                   http: {endpoint: "0.0.0.0:4318"}
-          backend_worker:
-            compaction:
-              block_retention: 336h
+          # Traces are deleted after 14 days, unless you set another retention. This job sets none, so that a fresh
+          # copy of it cannot shorten yours.
+          # backend_worker:
+          #   compaction:
+          #     block_retention: 2160h
         EOF
       }
 
