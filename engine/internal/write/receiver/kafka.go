@@ -24,6 +24,7 @@ type kafkaReader struct {
 	r      *Receiver
 	cfg    KafkaConfig
 	client *kgo.Client
+	opened chan struct{} // closed once client is set; the client joins its group before that
 }
 
 // fetchBytes bounds the records that wait in memory.
@@ -38,17 +39,23 @@ func (r *Receiver) openKafka(cfg KafkaConfig) (server, error) {
 	if cfg.InitialOffset == "earliest" {
 		start = kgo.NewOffset().AtStart()
 	}
-	options = append(options, kgo.ConsumeTopics(cfg.Traces.Topics...), kgo.ConsumerGroup(cfg.GroupID), kgo.ConsumeResetOffset(start),
+	options = append(options, kgo.ConsumeTopics(cfg.Traces.Topics...), kgo.ConsumerGroup(cfg.GroupID), kgo.ConsumeStartOffset(start),
 		kgo.FetchMaxBytes(fetchBytes), kgo.FetchMaxPartitionBytes(fetchBytes/4), kgo.MaxConcurrentFetches(1), kgo.AutoCommitMarks(), kgo.BlockRebalanceOnPoll())
 	if slices.ContainsFunc(cfg.Traces.Topics, func(t string) bool { return strings.HasPrefix(t, "^") }) {
 		options = append(options, kgo.ConsumeRegex())
 	}
-	options = append(options, kgo.WithHooks(connectionLog{r.refusals}))
+	// If the records at the group's offset have expired, the oldest records that are left come next.
+	options = append(options, kgo.WithHooks(connectionLog{r.refusals}), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))
+	k := &kafkaReader{r: r, cfg: cfg, opened: make(chan struct{})}
+	if cfg.hasDefaultGroup {
+		options = append(options, kgo.AdjustFetchOffsetsFn(k.continueFormerGroup))
+	}
 	client, err := kgo.NewClient(append(options, cfg.membership()...)...)
 	if err != nil {
 		return server{}, fmt.Errorf("kafka: %w", err)
 	}
-	k := &kafkaReader{r, cfg, client}
+	k.client = client
+	close(k.opened)
 	return server{protocol: "kafka", run: k.run, close: func() error { client.Close(); return nil }}, nil
 }
 

@@ -49,14 +49,20 @@ type KafkaConfig struct {
 	Balancer       string        `yaml:"group_rebalance_strategy,omitempty"` // cooperative-sticky (default), sticky, range or roundrobin
 	SessionTimeout time.Duration `yaml:"session_timeout,omitempty"`          // the group gives up a silent member after it; 0: 45s
 	Heartbeat      time.Duration `yaml:"heartbeat_interval,omitempty"`       // between heartbeats to the group; 0: 3s
+
+	hasDefaultGroup bool
 }
 
 // kafkaFormats are the encodings of records. OTLP needs no translation.
 var kafkaFormats = map[string]translator.Format{"otlp_proto": nil, "otlp_json": nil, "jaeger_proto": translator.JaegerSpan,
 	"zipkin_proto": translator.ZipkinProto, "zipkin_json": translator.ZipkinJSON, "zipkin_thrift": translator.ZipkinThrift}
 
-// SetDefaults replaces empty values by the defaults of the OpenTelemetry Collector.
+// SetDefaults replaces empty values by the defaults of the OpenTelemetry Collector. The exception is the group, because
+// a Collector in the same group would take a part of the records.
 func (c *KafkaConfig) SetDefaults() {
+	if c.GroupID == "" {
+		c.GroupID, c.hasDefaultGroup = defaultGroup, true
+	}
 	if c.Topic != "" {
 		c.Traces.Topics = []string{c.Topic}
 	}
@@ -72,7 +78,7 @@ func (c *KafkaConfig) SetDefaults() {
 	for _, v := range []struct {
 		value *string
 		def   string
-	}{{&c.Traces.Encoding, "otlp_proto"}, {&c.GroupID, "otel-collector"}, {&c.ClientID, "otel-collector"}, {&c.InitialOffset, "latest"}} {
+	}{{&c.Traces.Encoding, "otlp_proto"}, {&c.ClientID, "otel-collector"}, {&c.InitialOffset, "latest"}} {
 		if *v.value == "" {
 			*v.value = v.def
 		}
