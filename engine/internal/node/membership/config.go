@@ -47,6 +47,8 @@ type Config struct {
 	MaxAhead time.Duration
 	// Versions are component versions to publish; may be nil.
 	Versions map[uint64]uint64
+	// FollowsZones publishes [ring.MarkZones] as used while the ring has as many zones as Lookup has copies.
+	FollowsZones bool
 	// Lookup configures the snapshots: replication, zones and the heartbeat timeout.
 	Lookup ring.Config
 }

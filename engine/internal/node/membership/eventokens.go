@@ -31,8 +31,9 @@ type choice struct {
 // peers returns the other instances that divide the keys with this one, in the order in which they chose their tokens.
 func (m *instanceState) peers(d *ring.Desc) []ring.Instance {
 	var out []ring.Instance
+	usesZones := m.cfg.Lookup.ZoneAwareness || (m.cfg.FollowsZones && m.chooseZones(d, time.Time{}).used)
 	for id, i := range d.Instances {
-		apart := m.cfg.Lookup.ZoneAwareness && i.Zone != m.cfg.Zone
+		apart := usesZones && i.Zone != m.cfg.Zone
 		if id != m.cfg.ID && i.State != ring.Left && !apart && (!i.ReadOnly || i.Excluded()) {
 			i.ID = id
 			out = append(out, i)

@@ -43,6 +43,7 @@ type instanceState struct {
 	drained    bool  // since readOnlyAt
 	stopping   int64 // Unix seconds of the request to stop; 0 for none
 	choice     choice
+	zones      zoneChoice
 	marks      map[uint64]uint64 // see Instance.SetMarks
 
 	heartbeat     int64     // timestamp of the last written entry; 0 for none
@@ -305,7 +306,7 @@ func (m *instanceState) write(d *ring.Desc, cur ring.Instance, found bool, now t
 	next.State, next.Tokens = m.phase.state(), m.tokens
 	next.RegisteredTimestamp = m.registered
 	next.ReadOnly, next.ReadOnlyUpdatedTimestamp = m.readOnly, m.readOnlyAt
-	next.Versions = m.versions()
+	next.Versions = m.withZones(m.versions(), d, now)
 	if found && m.heartbeat != 0 && cur.Addr != m.cfg.Addr {
 		e.record(EventIDConflict, m.cfg.ID, "other", cur.Addr, "ours", m.cfg.Addr)
 	}
