@@ -26,8 +26,7 @@ func TraceLimitGap(limit int) gap.Gap {
 }
 
 // traceAdvice has to suit all callers: a pin, and a query of a trace in several partitions, need all of its spans.
-const traceAdvice = "raise that limit to read this whole trace; with a lower global.max_bytes_per_trace, " +
-	"/api/v2/traces returns a part"
+const traceAdvice = "raise that limit to read this whole trace; /api/v2/traces returns a part"
 
 // LookUpTo is [LookUp] for a caller that shows at most limit bytes; 0 means all. Of a larger trace it returns about
 // twice as many bytes, with the earliest spans among them, and a [TraceLimitGap].

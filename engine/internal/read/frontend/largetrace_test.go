@@ -46,8 +46,15 @@ func TestLookupOfATraceOverItsLimit(t *testing.T) {
 			s.tenants, s.cutsTrace, s.results = []string{""}, cuts, budget.New(0, "").Query(memory, "the test")
 			return s.run(req, timeRange{})
 		}
-		if _, err := lookUp(0, 1<<20, true); err == nil || !strings.Contains(err.Error(), "lower global.max_bytes") {
+		if _, err := lookUp(0, 1<<20, true); err == nil || !strings.Contains(err.Error(), "returns a part") {
 			t.Fatalf("seed %d: without a limit got %v, want a lack of memory with advice for a lookup", seed, err)
+		}
+		s := cluster.session(t, query.Request{TraceID: &trace.ID{7}}, false)
+		s.tenants, s.cutsTrace, s.results = []string{""}, true, budget.New(0, "").Query(2<<20, "the test")
+		part, err := s.lookUp(trace.ID{7}, timeRange{})
+		if err != nil || !bytes.Contains(part.Trace, []byte("the root")) ||
+			!strings.Contains(strings.Join(part.missing(), ""), "memory of a query") {
+			t.Fatalf("seed %d: without a limit got %v, want the first spans and a gap that names the memory", seed, err)
 		}
 		if _, err := lookUp(20_000, 1<<20, false); !errors.Is(err, errTraceTooLarge) {
 			t.Errorf("seed %d: got %v, want %v", seed, err, errTraceTooLarge)

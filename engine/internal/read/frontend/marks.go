@@ -19,6 +19,8 @@ type Marks interface {
 	Deletions(ctx context.Context, tenantID string) (string, error)
 	// PinnedSpans returns the copy of a pinned trace, and nothing for other traces.
 	PinnedSpans(ctx context.Context, tenantID string, id trace.ID) ([]byte, error)
+	// Refused returns those of some traces of which a limit has refused spans.
+	Refused(ctx context.Context, tenantID string, ids []trace.ID) ([]trace.ID, error)
 }
 
 // nameDeletions makes the jobs of a request leave out the deleted traces. Without their list there is no result, not even

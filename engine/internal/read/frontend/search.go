@@ -72,6 +72,7 @@ func (s *session) searchPage(req search.Request, w timeRange, cursor string) (*r
 	found, err := s.run(query.Request{Search: &req}, w)
 	if err == nil {
 		found.nextCursor = s.nextCursor(&req, found.Search.Traces)
+		s.markRefused(found)
 	}
 	return found, err
 }

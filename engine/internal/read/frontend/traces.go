@@ -2,11 +2,16 @@ package frontend
 
 import (
 	"net/http"
+	"slices"
 	"strings"
 
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/ringctl/ringctl/engine/internal/query"
+	"github.com/ringctl/ringctl/engine/internal/query/search"
+	"github.com/ringctl/ringctl/engine/internal/support/gap"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
@@ -21,13 +26,67 @@ func (s *session) findTrace(r *http.Request, p *params) (*result, error) {
 	if p.err != nil {
 		return nil, p.err
 	}
-	return s.run(query.Request{TraceID: &id, MaxTraceBytes: s.limits.traceBytes}, w)
+	found, err := s.lookUp(id, w)
+	if err != nil || (len(found.Trace) == 0 && !s.cutsTrace) {
+		return found, err
+	}
+	refused := s.refusedSpans(id)
+	if len(refused) > 0 && s.refusePartial && s.chosePartial {
+		return nil, status.Errorf(codes.ResourceExhausted, "the trace is partial; accept that with %s=true. Missing: %s",
+			partialParam, joinMissing(gap.Texts(refused)))
+	}
+	found.AddGaps(refused...)
+	return found, nil
 }
+
+// smallerParts are the sizes that a lookup tries, in this order, if a trace does not fit into the memory of a query.
+var smallerParts = [...]int{64 << 20, 16 << 20, 4 << 20, 512 << 10, 32 << 10}
+
+// lookUp returns a trace. By default no limit keeps a trace from growing, so it can outgrow the memory of a query. A
+// client that accepts a part then gets the earliest spans, so that every stored trace can be opened.
+func (s *session) lookUp(id trace.ID, w timeRange) (*result, error) {
+	found, err := s.runLookup(id, w, s.limits.traceBytes)
+	for _, limit := range smallerParts {
+		if !s.cutsTrace || codeOf(err) != codes.ResourceExhausted {
+			break
+		}
+		if stricter(limit, s.limits.traceBytes) == s.limits.traceBytes {
+			continue
+		}
+		s.jobs.Wait()
+		s.results.Trim(0)
+		found, err = s.runLookup(id, w, limit)
+		if err != nil {
+			continue
+		}
+		if at := slices.Index(found.Missing, search.TraceLimitGap(limit)); at >= 0 {
+			found.Missing[at] = gap.New(gap.Limit, "spans of the trace that exceed %d bytes, because the whole trace "+
+				"does not fit into the memory of a query (querier.max_bytes_per_query)", limit)
+		}
+	}
+	return found, err
+}
+
+// runLookup finds at most limit bytes of a trace; 0 is no limit. It fails if the response would not fit into memory.
+func (s *session) runLookup(id trace.ID, w timeRange, limit int) (*result, error) {
+	found, err := s.run(query.Request{TraceID: &id, MaxTraceBytes: limit}, w)
+	if err != nil || !s.cutsTrace {
+		return found, err
+	}
+	response := s.responseMemory()
+	if err := response.reserve(completionBytes(found.Trace)); err != nil {
+		return nil, err
+	}
+	return found, response.reserve(0)
+}
+
+// completionBytes returns the memory that [session.completeTrace] needs. Each of its steps copies the trace and drops
+// the previous copy.
+func completionBytes(otlp []byte) int { return len(otlp) + len(otlp)/4 }
 
 // completeTrace separates spans that share an ID, selects a part, and adds the empty messages that strict clients expect.
 func (s *session) completeTrace(otlp []byte, part tracePart) (_ []byte, omitted []string, err error) {
-	// Each step copies the trace and drops the previous copy.
-	if err := s.responseMemory().reserve(len(otlp) + len(otlp)/4); err != nil {
+	if err := s.responseMemory().reserve(completionBytes(otlp)); err != nil {
 		return nil, nil, err
 	}
 	if otlp, err = separateSharedIDs(otlp); err != nil {

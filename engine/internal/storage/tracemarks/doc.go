@@ -6,5 +6,7 @@
 //
 // A [Pin] is a copy of a trace that retention does not remove.
 //
+// A refusal notes that a limit has refused spans of a trace, see [Store.Refuse].
+//
 // Start with [NewStore]. docs/formats/bucket.md describes the objects.
 package tracemarks

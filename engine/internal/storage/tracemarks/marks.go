@@ -19,6 +19,8 @@ type Marks struct {
 	// Pins holds the time at which each pin was written, by the clock of the store.
 	Pins map[trace.ID]time.Time
 
+	lastRefusal time.Time // zero without refusals
+
 	err      error             // a deletion cannot be read, so queries must fail
 	progress bucket.Object     // from which Progress was read; zero: read it again
 	copies   []bucket.Object   // of spans, also those without a pin

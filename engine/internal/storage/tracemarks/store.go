@@ -197,6 +197,8 @@ func (s *Store) read(ctx context.Context, tenantID string, objects []bucket.Obje
 			deletions = append(deletions, id)
 		case kindProgress:
 			s.readProgress(ctx, o, old, m)
+		case kindRefused:
+			m.lastRefusal = o.Modified
 		case kindPin:
 			if t, err := trace.ParseID(id); err == nil {
 				m.Pins[t] = o.Modified

@@ -76,6 +76,7 @@ func (w *Worker) applyMarks(ctx context.Context, tenantID string) error {
 		return nil
 	}
 	now := w.cfg.Now()
+	w.expireRefusals(ctx, tenantID, marks, now)
 	if len(marks.Deletions) == 0 && len(marks.Pins) == 0 {
 		w.m.pendingDeletions.DeleteLabelValues(tenantID)
 		return w.cfg.Marks.Tidy(ctx, tenantID, marks, now, time.Time{})
@@ -91,6 +92,26 @@ func (w *Worker) applyMarks(ctx context.Context, tenantID string) error {
 		w.cfg.Marks.SaveProgress(ctx, tenantID, marks, progress),
 		w.cfg.Marks.Tidy(ctx, tenantID, marks, now, expired),
 		w.rewriteAll(ctx, tenantID, marks, rules))
+}
+
+// expireRefusals removes the refusals of expired traces, at most once an hour, because it lists them all.
+func (w *Worker) expireRefusals(ctx context.Context, tenantID string, marks *tracemarks.Marks, now time.Time) {
+	rules, _ := w.tenantConfig(tenantID)
+	if !marks.HasRefusals() || rules.Retention <= 0 || now.Sub(w.refusalsExpired[tenantID]) < time.Hour {
+		return
+	}
+	// A refusal stays for as long as a block may have spans of its trace. The oldest block tells that by no clock of
+	// this machine.
+	before := now.Add(-rules.Retention)
+	for _, m := range w.tenantBlocks(tenantID).Metas() {
+		if m.Start.Before(before) {
+			before = m.Start
+		}
+	}
+	w.refusalsExpired[tenantID] = now
+	if err := w.cfg.Marks.ExpireRefusals(ctx, tenantID, marks, before.Add(-rules.Remember)); err != nil {
+		w.log.Warn("cannot remove the refusals of expired traces, retrying", "tenant", tenantID, "err", err)
+	}
 }
 
 // examineAll examines every block, also those that are replaced or expired but still stored. It updates w.dirty.

@@ -123,6 +123,8 @@ type Worker struct {
 
 	// dirty holds the blocks that are known to have deleted traces, by tenant. It belongs to ApplyMarks.
 	dirty map[string]map[block.ID]bool
+	// refusalsExpired is when the refusals of each tenant were last listed. It belongs to ApplyMarks.
+	refusalsExpired map[string]time.Time
 
 	summaries     map[string]*summaryState // by tenant; belongs to summarize
 	minSummarized int64
@@ -156,6 +158,7 @@ func New(cfg Config, b bucket.Bucket, owner Owner, log *slog.Logger, reg prometh
 		changed: make(chan struct{}), scanner: catalog.NewScanner(b), owned: map[string]*ownedTenant{},
 		traces: map[string][]traceGroup{}, dirty: map[string]map[block.ID]bool{}}
 	w.id, w.cutShort, w.evictions = uuid.NewString(), map[string]earlyRemoval{}, make(chan struct{}, 1)
+	w.refusalsExpired = map[string]time.Time{}
 	w.space.spared = map[block.ID]time.Time{}
 	w.minSummarized, w.isSmall = minSummarized, (*compactor.Job).IsSmall
 	w.announcements = catalog.NewAnnouncements(w.scanner)

@@ -30,7 +30,7 @@ const (
 // isState reports whether a backup needs an object besides the blocks. The ID of the cluster is no part of it, so that
 // a restored tempod cannot join the original. A tenant may have the name overrides.
 func isState(name string) bool {
-	return strings.HasPrefix(name, retention.Prefix) ||
+	return strings.HasPrefix(name, retention.Prefix) || tracemarks.IsRefusal(name) ||
 		(strings.HasPrefix(name, marksPrefix) && !isMark(name, "progress")) ||
 		(path.Dir(path.Dir(name))+"/" == limitsPrefix && path.Base(name) == "overrides.json")
 }
@@ -136,7 +136,7 @@ func (r *run) copyDeletions(ctx context.Context) error {
 	return err
 }
 
-// copyState saves the pins, limits and retention. Those that have not changed are shared with the previous backup.
+// copyState saves the pins, refusals, limits and retention. Unchanged ones are shared with the previous backup.
 func (r *run) copyState(ctx context.Context) error {
 	r.deleted = deletions{}
 	found, err := r.deleted.add(ctx, r.b)
@@ -150,7 +150,7 @@ func (r *run) copyState(ctx context.Context) error {
 	for _, f := range r.prev.State {
 		earlier[f.Name] = f
 	}
-	for _, prefix := range []string{limitsPrefix, marksPrefix, retention.Prefix} {
+	for _, prefix := range []string{limitsPrefix, marksPrefix, tracemarks.RefusedPrefix, retention.Prefix} {
 		objects, err := list(ctx, r.bucketOf(r.src, prefix), prefix)
 		for _, o := range objects {
 			if path.Base(o.Name) == bucket.Unreadable {

@@ -91,6 +91,8 @@ type Deps struct {
 	Registerer prometheus.Registerer
 	// Admit returns the gRPC status that refuses all spans of a tenant, if any. It may be nil.
 	Admit func(tenantID string) error
+	// Refused records the traces that lack spans because of a limit, for their lookups. It may be nil.
+	Refused func(ctx context.Context, tenantID string, ids []trace.ID)
 }
 
 // Config configures a distributor.
@@ -180,7 +182,7 @@ func (d *Distributor) Push(ctx context.Context, tenantID string, otlp []byte) (O
 	defer d.inflight.release(int64(len(otlp)))
 	b := d.batches.Get().(*trace.Batch)
 	defer d.batches.Put(b)
-	out, err := d.index(tenantID, limits, b, otlp)
+	out, err := d.index(ctx, tenantID, limits, b, otlp)
 	if err != nil {
 		return Outcome{}, status.Errorf(codes.InvalidArgument, "not an OTLP trace export: %v", err)
 	}
@@ -211,12 +213,15 @@ func (d *Distributor) Push(ctx context.Context, tenantID string, otlp []byte) (O
 		d.metrics.refused.WithLabelValues(tenantID, string(peer.LiveTracesExceeded)).Inc()
 		return out, outcomes.Reported(d.statusOf(limits, err))
 	}
+	d.noteRefused(ctx, tenantID, overLimit.traceIDs(b)) // after an error, the sender repeats the spans instead
 	d.delay(ctx, limits.Ingestion.ArtificialDelay.Std(), received)
 	return out, nil
 }
 
 // index makes b the batch of the valid spans of an export, with attributes within the tenant's limit.
-func (d *Distributor) index(tenantID string, l tenant.Limits, b *trace.Batch, otlp []byte) (Outcome, error) {
+func (d *Distributor) index(
+	ctx context.Context, tenantID string, l tenant.Limits, b *trace.Batch, otlp []byte,
+) (Outcome, error) {
 	err := b.ResetChecked(otlp)
 	if current := b.Upgraded(); current != nil {
 		err = b.ResetChecked(current)
@@ -226,6 +231,7 @@ func (d *Distributor) index(tenantID string, l tenant.Limits, b *trace.Batch, ot
 	}
 	out := d.rejectInvalid(tenantID, b)
 	if out.Rejected > 0 {
+		d.noteRefused(ctx, tenantID, overLimitOfFormat(b))
 		if err := b.Reset(b.AppendSubset(nil, func(int) bool { return true })); err != nil {
 			return out, err
 		}

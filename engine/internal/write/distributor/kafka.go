@@ -37,7 +37,7 @@ func (d *Distributor) storeInLog(ctx context.Context, tenantID string, l tenant.
 	}
 	for {
 		limit := d.deps.SpanLog.RecordLimit()
-		records, tooLarge, err := encodeRecords(tenantID, parts, b, limit)
+		records, tooLarge, ofTraces, err := encodeRecords(tenantID, parts, b, limit)
 		if err == nil {
 			err = d.deps.SpanLog.Write(ctx, tenantID, records)
 		}
@@ -45,6 +45,7 @@ func (d *Distributor) storeInLog(ctx context.Context, tenantID string, l tenant.
 			continue // the log has learned the limit of its topic
 		}
 		if err == nil && tooLarge > 0 {
+			d.noteRefused(ctx, tenantID, ofTraces)
 			d.discard(out, tenantID, "span_too_large", tooLarge, fmt.Sprintf("SPAN_TOO_LARGE: %d spans: a record in Kafka is limited to %d bytes "+
 				"(ingest.kafka.producer_max_record_size_bytes, max.message.bytes of the topic)", tooLarge, limit))
 		}
@@ -52,8 +53,11 @@ func (d *Distributor) storeInLog(ctx context.Context, tenantID string, l tenant.
 	}
 }
 
-// encodeRecords returns the traces of a batch as records of at most limit bytes, and the number of spans that fit none.
-func encodeRecords(tenantID string, parts *partition.Ring, b *trace.Batch, limit int) (records []spanlog.Record, tooLarge int, err error) {
+// encodeRecords returns the traces of a batch as records of at most limit bytes, and the number of spans that fit
+// none, with their traces.
+func encodeRecords(
+	tenantID string, parts *partition.Ring, b *trace.Batch, limit int,
+) (records []spanlog.Record, tooLarge int, ofTraces []trace.ID, err error) {
 	open := map[int32]*spanlog.Encoder{} // records that still have room
 	add := func(to int32, id trace.ID, otlp []byte) {
 		e := open[to]
@@ -71,7 +75,7 @@ func encodeRecords(tenantID string, parts *partition.Ring, b *trace.Batch, limit
 		id := b.TraceID(t)
 		to, err := parts.ActivePartitionForKey(trace.Token(tenantID, id))
 		if err != nil {
-			return nil, 0, fmt.Errorf("partition ring livestore-partitions: trace %s: %w; see: ringctl partitions", id, err)
+			return nil, 0, nil, fmt.Errorf("partition ring livestore-partitions: trace %s: %w; see: ringctl partitions", id, err)
 		}
 		if otlp = b.AppendTrace(otlp[:0], t); len(otlp)+traceFraming <= limit {
 			add(to, id, otlp)
@@ -79,9 +83,12 @@ func encodeRecords(tenantID string, parts *partition.Ring, b *trace.Batch, limit
 		}
 		split, left, err := trace.Split(otlp, limit-traceFraming)
 		if err != nil {
-			return nil, 0, err
+			return nil, 0, nil, err
 		}
 		tooLarge += left
+		if left > 0 {
+			ofTraces = append(ofTraces, id)
+		}
 		for _, part := range split {
 			add(to, id, part)
 		}
@@ -90,5 +97,5 @@ func encodeRecords(tenantID string, parts *partition.Ring, b *trace.Batch, limit
 		records = append(records, spanlog.Record{Partition: to, Value: e.Take()})
 		encoders.Put(e)
 	}
-	return records, tooLarge, nil
+	return records, tooLarge, ofTraces, nil
 }
