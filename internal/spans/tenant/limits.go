@@ -77,7 +77,8 @@ type Read struct {
 
 // Compaction configures the retention and compaction of blocks.
 type Compaction struct {
-	BlockRetention     Duration `yaml:"block_retention"`   // 0: the compactor's
+	// BlockRetention is 0 if it is not set. A zero that is written in a file means no limit, so it is not printed.
+	BlockRetention     Duration `yaml:"block_retention,omitempty"`
 	CompactionWindow   Duration `yaml:"compaction_window"` // 0: the compactor's
 	CompactionDisabled bool     `yaml:"compaction_disabled"`
 	// MaxStoredBytes limits the size of the tenant's blocks; the oldest ones are removed first. 0: no limit.
@@ -90,19 +91,17 @@ type Global struct {
 	MaxBytesPerTrace int `yaml:"max_bytes_per_trace"`
 }
 
-// DefaultLimits returns Tempo's defaults.
+// DefaultLimits returns Tempo's defaults, except that nothing cuts attributes or limits the size of a trace.
 func DefaultLimits() Limits {
 	return Limits{
 		Ingestion: Ingestion{
-			RateStrategy:      RateLocal,
-			RateLimitBytes:    30_000_000,
-			BurstSizeBytes:    30_000_000,
-			MaxTracesPerUser:  10_000,
-			MaxAttributeBytes: 2048,
-			RetryInfoEnabled:  true,
+			RateStrategy:     RateLocal,
+			RateLimitBytes:   30_000_000,
+			BurstSizeBytes:   30_000_000,
+			MaxTracesPerUser: 10_000,
+			RetryInfoEnabled: true,
 		},
-		Read:   Read{MaxBytesPerTagValuesQuery: 1_000_000},
-		Global: Global{MaxBytesPerTrace: 5_000_000},
+		Read: Read{MaxBytesPerTagValuesQuery: 1_000_000},
 	}
 }
 

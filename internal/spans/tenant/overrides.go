@@ -33,6 +33,10 @@ type Overrides struct {
 type Written struct {
 	Retentions map[string]time.Duration
 	Sizes      map[string]int64
+	// Disabled has the values of compaction_disabled.
+	Disabled map[string]bool
+	// Entries has all entries that are not null, also those without these limits.
+	Entries map[string]bool
 }
 
 // note adds the limits that an entry sets itself.
@@ -43,6 +47,12 @@ func (w Written) note(name string, entry *yaml.Node, merged Compaction) {
 	}
 	if isSet("block_retention") {
 		w.Retentions[name] = merged.BlockRetention.Std()
+	}
+	if isSet("compaction_disabled") {
+		w.Disabled[name] = merged.CompactionDisabled
+	}
+	if entry.ShortTag() != "!!null" {
+		w.Entries[name] = true
 	}
 	if isSet("max_stored_bytes") {
 		w.Sizes[name] = merged.MaxStoredBytes
@@ -79,7 +89,10 @@ func ParseOverrides(data []byte, defaults Limits) (*Overrides, error) {
 		}
 	}
 	o := &Overrides{defaults: defaults, tenants: make(map[string]Limits, len(file.Overrides)), ignored: map[string][]string{}}
-	o.written = Written{Retentions: map[string]time.Duration{}, Sizes: map[string]int64{}}
+	o.written = Written{
+		Retentions: map[string]time.Duration{}, Sizes: map[string]int64{},
+		Disabled: map[string]bool{}, Entries: map[string]bool{},
+	}
 	var errs []error
 	read := func(name string, node yaml.Node) Limits {
 		if ignored := adapt(&node); len(ignored) > 0 {

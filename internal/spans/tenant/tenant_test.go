@@ -121,8 +121,14 @@ func changedLimits(file string) string {
 func diff(l tenant.Limits) string {
 	base := strings.Split(flat(tenant.DefaultLimits()), "\n")
 	var changed []string
-	for i, line := range strings.Split(flat(l), "\n") {
-		if line != base[i] {
+	for _, line := range strings.Split(flat(l), "\n") {
+		key, _, _ := strings.Cut(line, ":")
+		isOmittedByDefault := !strings.HasPrefix(base[0], key+":")
+		isChanged := isOmittedByDefault || line != base[0]
+		if !isOmittedByDefault && len(base) > 1 {
+			base = base[1:]
+		}
+		if isChanged && line != "" {
 			changed = append(changed, strings.TrimSpace(line))
 		}
 	}

@@ -1,13 +1,18 @@
 package trace
 
 import (
+	"bytes"
 	"math"
 	"unicode/utf8"
 )
 
+// CutMark follows the remainder of a text that [Truncate] has shortened. As a part of the text, it reaches every
+// reader of the span.
+const CutMark = "…[truncated]"
+
 // Truncate appends OTLP bytes to dst and shortens all attribute keys and string
-// values to at most limit bytes without splitting characters. The error is a
-// [*MalformedError].
+// values to at most limit bytes without splitting characters, followed by [CutMark].
+// The error is a [*MalformedError].
 //
 // It copies everything; [Batch.LargestField] tells whether it is needed. report gets each cut, with the key of
 // its attribute and the former length of the text.
@@ -31,6 +36,7 @@ type truncater struct {
 	cuts   Cuts
 	report func(key []byte, length int)
 	key    []byte // of the attribute that is being copied
+	text   []byte // the last shortened text
 }
 
 // message copies one message; n counts the cuts in it.
@@ -72,8 +78,9 @@ func (t *truncater) message(b []byte, m msgID, n *int, depth int) *MalformedErro
 				return bad.within(info.name, f.from)
 			}
 			t.out = closeMessage(t.out, body)
-		case f.num() == 1 && (m == msgKeyValue || m == msgAnyValue):
-			t.out = appendBytes(t.out, 1, cutText(f.b, t.limit))
+		case f.num() == 1 && (m == msgKeyValue || m == msgAnyValue) && !isCut(f.b, t.limit):
+			t.text = append(append(t.text[:0], cutText(f.b, t.limit)...), CutMark...)
+			t.out = appendBytes(t.out, 1, t.text)
 			*n++
 			t.report(t.key, len(f.b))
 		default:
@@ -81,6 +88,12 @@ func (t *truncater) message(b []byte, m msgID, n *int, depth int) *MalformedErro
 		}
 	}
 	return nil
+}
+
+// isCut reports whether a text exceeds the limit only by its mark. Such a text stays as it is, so that a span that was
+// exported and is imported again is a copy of the stored one.
+func isCut(text []byte, limit int) bool {
+	return len(text)-len(CutMark) <= limit && bytes.HasSuffix(text, []byte(CutMark))
 }
 
 // keyOf returns the key of a KeyValue, which may follow its value.

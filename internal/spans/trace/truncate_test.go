@@ -54,7 +54,7 @@ func cutAll(m protoreflect.Message, limit int, n *int) {
 			}
 			end = i + len(string(r))
 		}
-		return s[:end]
+		return s[:end] + CutMark
 	}
 	switch v := m.Interface().(type) {
 	case *commonpb.KeyValue:
@@ -82,7 +82,11 @@ func TestTruncateFindsTextBehindScalars(t *testing.T) {
 		list := Value{Kind: KindArray}
 		for _, size := range []int{0, 100, 125, 126, 127, 128, 300, 5} {
 			list.Bytes = AppendElement(list.Bytes, new(DoubleValue(0.5)))
-			list.Bytes = AppendElement(list.Bytes, new(StringValue(bytes.Repeat([]byte("x"), min(size, limit)))))
+			text := bytes.Repeat([]byte("x"), min(size, limit))
+			if size > limit {
+				text = append(text, CutMark...)
+			}
+			list.Bytes = AppendElement(list.Bytes, new(StringValue(text)))
 		}
 		var b Builder
 		b.SetResource(&Group{})

@@ -88,6 +88,9 @@ func (im *Importer) Flush(ctx context.Context) error {
 		}
 		rejected = int(min(n, uint64(batch.Spans())))
 		im.reject(rejected, why)
+		if rejected == 0 && why != "" { // such as an attribute that a limit has cut
+			im.Done.miss("the receiver reports: %s", why)
+		}
 	}
 	if im.seen == nil {
 		im.seen = map[trace.ID]uint64{}

@@ -131,7 +131,11 @@ func TestDiscardedSpansAreCountedAndExplained(t *testing.T) {
 	otlp, ids := exportOf(rand.New(rand.NewPCG(1, 1)), 6, 3)
 	s := &strictReplicas{replicaStub: replicaStub{spans: map[string]map[trace.ID]int{}, local: "ingester-0"}, refuses: map[string]map[trace.ID]peer.Reason{
 		"ingester-0": {ids[1]: peer.LiveTracesExceeded, ids[2]: peer.LiveTracesExceeded, ids[4]: peer.TraceTooLarge}}}
-	d := newDistributor(t, r, &s.replicaStub, func(_ *Config, deps *Deps) { deps.Pusher = s })
+	d := newDistributor(t, r, &s.replicaStub, func(_ *Config, deps *Deps) {
+		limits := tenant.DefaultLimits()
+		limits.Global.MaxBytesPerTrace = 5_000_000
+		deps.Pusher, deps.Limits = s, func(string) tenant.Limits { return limits }
+	})
 	out, err := d.Push(t.Context(), "team-a", otlp)
 	if retryDelay(err) == 0 || out.Accepted != 9 || out.Rejected != 9 {
 		t.Fatalf("%+v, %v", out, err)

@@ -9,8 +9,8 @@ import (
 // truncateAttributes shortens keys and values that exceed the tenant's limit, and indexes the export again if there
 // were any.
 //
-// The first cut of an attribute is logged, and returned as a warning for the sender. Later ones are only counted,
-// because SDKs log every warning that they get.
+// The sender gets a warning for every export with a cut, because it may be an import whose user has the only whole
+// copy. The log names each attribute once an hour.
 func (d *Distributor) truncateAttributes(tenantID string, limit int, b *trace.Batch) (warning string, err error) {
 	if limit <= 0 || b.LargestField() <= limit {
 		return "", nil
@@ -19,14 +19,11 @@ func (d *Distributor) truncateAttributes(tenantID string, limit int, b *trace.Ba
 	now := d.deps.Now()
 	report := func(key []byte, length int) {
 		name := string(key[:min(len(key), shownKey)])
-		if !d.truncations.Due(tenantID+" "+name, now) {
-			return
-		}
 		if warning == "" {
-			warning = fmt.Sprintf("attribute %q was truncated from %d bytes, because %s of tenant %s is %d",
-				name, length, setting, tenantID, limit)
+			warning = fmt.Sprintf("attribute %q was truncated, because %s of tenant %s is %d",
+				name, setting, tenantID, limit)
 		}
-		if d.deps.Log != nil {
+		if d.deps.Log != nil && d.truncations.Due(tenantID+" "+name, now) {
 			d.deps.Log.Warn("truncated an attribute", "tenant", tenantID, "attribute", name, "bytes", length,
 				"limit", limit, "hint", "raise overrides.defaults."+setting+
 					", or the same key in the tenant's overrides; 0 is no limit")
