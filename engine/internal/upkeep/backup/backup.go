@@ -112,7 +112,8 @@ func Run(ctx context.Context, src, dst bucket.Bucket, o Options) (Result, error)
 	// A trace is pinned before its blocks expire, and deleted before they are rewritten. So the state that is read
 	// after the blocks has all that these blocks need. Deletions also come first, for a run that does not get far.
 	steps := []func(context.Context) error{
-		r.checkDestination, r.begin, r.copyDeletions, r.copyBlocks, r.copyDeletions, r.copyState, r.keepLost, r.finish,
+		r.checkDestination, r.begin, r.noteJumps,
+		r.copyDeletions, r.copyBlocks, r.copyDeletions, r.copyState, r.keepLost, r.finish,
 	}
 	for _, step := range steps {
 		if err := step(ctx); err != nil {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/ringctl/ringctl/engine/internal/upkeep/retention"
 	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
@@ -65,4 +66,17 @@ func (l listing) provenTime(now time.Time) (last time.Time) {
 		return now
 	}
 	return last
+}
+
+// noteJumps adds the jumps of the source's clock to the backup. If the source and the destination are disks of this
+// machine, they are the only evidence that the clock may be ahead.
+func (r *run) noteJumps(ctx context.Context) error {
+	timeline, err := retention.ReadTimeline(ctx, r.src)
+	r.next.Jumps = timeline.At(r.Began).Jumps
+	return err
+}
+
+// extend returns how far back from the start of a backup a period reaches, if the jumps of the clock do not count.
+func (m *Manifest) extend(period time.Duration) time.Duration {
+	return retention.Timeline{Seen: m.Began, Jumps: m.Jumps}.Extend(period)
 }

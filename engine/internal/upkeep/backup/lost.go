@@ -130,7 +130,8 @@ func (t *tenantRun) decide(ctx context.Context, e *entry) error {
 			deleted = nil
 		}
 	}
-	if e.isExpired(t.Began, rules) || (t.ForgetLost && (isKnown || e.Damaged)) {
+	hasExpired := e.isExpired(t.Began.Add(rules.Retention-t.next.extend(rules.Retention)), rules)
+	if hasExpired || (t.ForgetLost && (isKnown || e.Damaged)) {
 		t.next.Released = append(t.next.Released, e.blockKey)
 		return nil
 	}
@@ -219,7 +220,8 @@ func (r *run) keepLostState(ctx context.Context, absent map[string]file) error {
 	for _, name := range slices.Sorted(maps.Keys(absent)) {
 		f := absent[name]
 		isReset := strings.HasPrefix(name, limitsPrefix) && !r.isOther && !f.Lost // by its tenant
-		if isReset || r.deleted.endsPin(name, unpinned) || (r.ForgetLost && f.Lost) {
+		hasExpired := tracemarks.IsRefusal(name) && !r.isOther
+		if isReset || hasExpired || r.deleted.endsPin(name, unpinned) || (r.ForgetLost && f.Lost) {
 			continue
 		}
 		if t, id, isPin := pinOf(name); isPin && r.prev.ID == mirrorID && !r.isOther {

@@ -16,6 +16,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
 	"github.com/ringctl/ringctl/engine/internal/storage/catalog"
 	"github.com/ringctl/ringctl/engine/internal/upkeep/compactor"
+	"github.com/ringctl/ringctl/engine/internal/upkeep/retention"
 )
 
 const (
@@ -39,7 +40,9 @@ type Manifest struct {
 	State   []file    `json:"state,omitempty"`
 	// Retention is that of each tenant in the source; 0 for no limit.
 	Retention map[string]time.Duration `json:"retention_nanoseconds,omitempty"`
-	Deletions []string                 `json:"deletions,omitempty"` // the names of all that the copy had
+	// Jumps are those of the clock of a local source, up to Began. They do not count as the age of a block or a backup.
+	Jumps     []retention.Jump `json:"clock_jumps,omitempty"`
+	Deletions []string         `json:"deletions,omitempty"` // the names of all that the copy had
 	// Released has the other blocks of the copy of which each span is in Blocks, deleted, or expired.
 	Released []blockKey `json:"released,omitempty"`
 	// Proven reports that package elsewhere has decided on Released. Up to release 0.6.0, a block was also released if

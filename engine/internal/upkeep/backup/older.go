@@ -104,7 +104,7 @@ func (p *pruning) isNeedless(ctx context.Context, k blockKey, deleted []trace.ID
 		return false, err
 	}
 	e := newEntry(m)
-	if e.isExpired(p.latest.Began, compactor.Config{Retention: p.latest.Retention[k.Tenant]}) {
+	if e.isExpired(p.latest.Began, compactor.Config{Retention: p.latest.extend(p.latest.Retention[k.Tenant])}) {
 		return true, nil
 	}
 	finder := elsewhere.Finder{Bucket: p.b}

@@ -117,7 +117,7 @@ func (p *pruning) selectBackups(ctx context.Context, rule Rule) error {
 		if err != nil {
 			return err
 		}
-		isRecent := rule.Within > 0 && p.latest.Began.Sub(m.Began) <= rule.Within
+		isRecent := rule.Within > 0 && p.latest.Began.Sub(m.Began) <= p.latest.extend(rule.Within)
 		isRead := slices.ContainsFunc(p.result.Restoring, func(l Lease) bool { return l.Backup == id })
 		if p.result.Kept >= max(rule.Last, 1) && !isRecent && !isRead {
 			p.result.Dropped = append(p.result.Dropped, id)

@@ -139,8 +139,12 @@ func (r *Record) warn(configured, applied Settings) {
 	for _, id := range append([]string{"*"}, slices.Sorted(maps.Keys(applied.Tenants))...) {
 		kept, fallback := applied.Of(id), configured.Of(id)
 		if kept.Period != fallback.Period {
+			key := kept.key()
+			if id != "*" { // a tenant with an entry may not inherit a shorter retention, see [Configuration.Of]
+				key = Tenant.key("block_retention")
+			}
 			r.log.Warn("a retention that was set is missing from the configuration, and still applies; to change it, set "+
-				kept.key(), "tenant", id, "retention", max(kept.Period, 0), "ignored_fallback", fallback.Period)
+				key, "tenant", id, "retention", max(kept.Period, 0), "ignored_fallback", fallback.Period)
 		}
 		if kept.Size != fallback.Size {
 			r.log.Warn("a size limit that was set is missing from the configuration, and still applies; to change it, set "+
