@@ -12,7 +12,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
 	"time"
 
 	"github.com/johannesboyne/gofakes3"
@@ -167,7 +166,7 @@ func (s *slowStore) tracesOfTempo() (traces int, err error) {
 		return 0, err
 	}
 	for _, entry := range list.Contents {
-		if !strings.HasSuffix(entry.Key, "/meta.json") {
+		if !isMeta(entry.Key) {
 			continue
 		}
 		object, err := s.backend.GetObject(storeBucket, entry.Key, nil)

@@ -96,7 +96,7 @@ func (s *slowStore) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	unchunk(r)
 	s.s3.ServeHTTP(&pacedWriter{ResponseWriter: w, total: &s.bytes, due: time.Now()}, r)
-	if r.Method == http.MethodPut && strings.HasSuffix(r.URL.Path, "/meta.json") {
+	if r.Method == http.MethodPut && isMeta(r.URL.Path) {
 		s.wrote.Store(new(time.Now()))
 	}
 }
@@ -144,4 +144,9 @@ func (w *pacedWriter) Write(p []byte) (written int, err error) {
 		}
 	}
 	return written, err
+}
+
+// isMeta reports whether an object describes a block of Tempo or of tempod.
+func isMeta(name string) bool {
+	return strings.HasSuffix(name, "/meta.json") || strings.HasSuffix(name, "/meta.tempod.json")
 }

@@ -56,8 +56,6 @@ type Config struct {
 	API http.Handler
 	// Receivers returns the URLs at which this process accepts OTLP. It returns none if that is the job of others.
 	Receivers func() []Receiver
-	// AttributeBytes returns the length to which the values of a tenant are cut; 0 if they are not. It may be nil.
-	AttributeBytes func(tenant string) int
 	// LogsURL is the template of the link from a span to its logs; "" if there is none.
 	LogsURL string
 	// Tenants and Tokens are true if clients need them.

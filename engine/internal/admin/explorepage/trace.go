@@ -20,8 +20,6 @@ const shownRows = 200
 type traceView struct {
 	*tracetree.Trace
 	colors map[string]int
-	// attributeBytes is the length at which values were cut; 0 if they were not.
-	attributeBytes int
 
 	Waterfall template.JS
 	Stats     *explore.TraceStats
@@ -52,9 +50,6 @@ func (v *view) loadTrace(ctx context.Context) (*traceView, error) {
 		return nil, err
 	}
 	t := &traceView{Trace: tree, colors: map[string]int{}}
-	if v.AttributeBytes != nil {
-		t.attributeBytes = v.AttributeBytes(v.Tenant)
-	}
 	for n, service := range tree.Services {
 		t.colors[service] = n
 	}

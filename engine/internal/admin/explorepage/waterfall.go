@@ -20,8 +20,6 @@ type waterfall struct {
 	Spans    []waterfallRow `json:"spans"`
 	// Resources are shared by their spans.
 	Resources [][]field `json:"resources"`
-	// Limit is the number of bytes to which values were cut when they arrived; 0 if there is none.
-	Limit int `json:"limit"`
 	// Runs are by the index of their first span.
 	Runs map[int]tracetree.Run `json:"runs"`
 	// ID and Start, in Unix milliseconds, fill the template LogsURL.
@@ -73,7 +71,7 @@ type link struct {
 
 // encodeWaterfall returns JSON that is safe in a script element, because the encoder escapes <, > and &.
 func encodeWaterfall(t *traceView, logsURL string) (template.JS, error) {
-	w := &waterfall{Duration: t.Duration, Spans: make([]waterfallRow, len(t.Spans)), Limit: t.attributeBytes,
+	w := &waterfall{Duration: t.Duration, Spans: make([]waterfallRow, len(t.Spans)),
 		Runs: t.Runs(), ID: t.ID, Start: t.Start.UnixMilli(), LogsURL: logsURL}
 	resources := map[uintptr]int{} // the spans of a resource share its map
 	for i := range t.Spans {

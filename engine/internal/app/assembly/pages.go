@@ -16,7 +16,6 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/node/peer"
 	"github.com/ringctl/ringctl/engine/internal/write/receiver"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
-	"github.com/ringctl/ringctl/internal/spans/tenant"
 )
 
 // openPages adds the pages of the rings that the other steps have joined or watched, and the status pages.
@@ -107,9 +106,6 @@ func (e *Engine) openFirstPage() (*ringadmin.FirstPage, error) {
 		return nil, nil
 	}
 	views, err := explorepage.New(explorepage.Config{API: e.api().Guarded(),
-		AttributeBytes: func(id string) int {
-			return e.limits.For(cmp.Or(id, tenant.Default)).Ingestion.MaxAttributeBytes
-		},
 		Receivers: e.otlpReceivers, Tenants: e.cfg.MultiTenant, Tokens: e.ports.Tokens != nil,
 		LogsURL: e.cfg.Frontend.Page.LogsURL})
 	if err != nil {

@@ -103,7 +103,7 @@ func (e *Engine) openFrontend() error {
 		Replicated: e.cfg.Clustered() || e.cfg.UsesKafka(), RecentAge: horizon.RecentFor(e.cfg),
 		OwnAge: horizon.OwnFor(e.cfg), ReplicasKeepFor: horizon.OfferedFor(e.cfg), RefusePartial: true,
 		Summaries: blocks.Summaries, WithoutTrace: blocks.WithoutTrace, CachedJobs: results != nil,
-		Marks: buckets.FrontendMarks{Store: e.storage.Marks},
+		Marks: buckets.FrontendMarks{Store: e.storage.Marks, Limits: e.limits.For},
 	}, blocks, queriers{w}, runner, time.Now, e.log, e.life.Metrics)
 	e.frontend.Routes(e.routes)
 	if c.MCP.Enabled {

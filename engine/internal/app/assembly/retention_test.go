@@ -22,7 +22,8 @@ func TestOnlyWrittenValuesShortenTheRetention(t *testing.T) {
 	worker := func(v string) string { return "backend_worker: {compaction: {block_retention: " + v + "}}\n" }
 	defaults := func(v string) string { return "overrides: {defaults: {compaction: {block_retention: " + v + "}}}\n" }
 	entry := func(id, v string) string { return id + ": {compaction: {block_retention: " + v + "}}," }
-	const missing, zero = "missing from the configuration", "does not keep traces"
+	const missing, hold = "missing from the configuration", "a: {compaction: {compaction_disabled: true}},"
+	const other = ": {ingestion: {max_traces_per_user: 5}},"
 	type start struct {
 		config, overrides string
 		hours             time.Duration
@@ -39,7 +40,7 @@ func TestOnlyWrittenValuesShortenTheRetention(t *testing.T) {
 			{defaults("24h"), "", 24, ""}},
 		"lost defaults beside the worker's setting": {
 			{worker("336h") + defaults("2160h"), "", 2160, ""}, {worker("336h"), "", 2160, "set overrides.defaults."},
-			{worker("336h") + defaults("0s"), "", 2160, missing}, {worker("336h") + defaults("336h"), "", 336, ""},
+			{worker("336h") + defaults("0s"), "", 0, ""}, {worker("336h") + defaults("336h"), "", 336, ""},
 			{worker("336h"), "", 336, ""}, {worker("24h"), "", 24, ""}},
 		"lost wildcard": {
 			{worker("24h"), entry(`"*"`, "48h"), 48, ""}, {worker("24h"), "", 48, missing},
@@ -48,9 +49,21 @@ func TestOnlyWrittenValuesShortenTheRetention(t *testing.T) {
 			{"", "a: {block_retention: 2160h}", 2160, ""}, {"", entry(`"*"`, "24h"), 2160, missing},
 			{"", entry(`"*"`, "24h") + entry("a", "24h"), 24, ""}},
 		"another tenant":     {{"", entry("b", "2160h"), 336, ""}},
-		"zero after a value": {{"", entry("a", "2160h"), 2160, ""}, {"", entry("a", "0s"), 2160, zero}},
-		"zero of a tenant":   {{"", entry("a", "0s"), 336, zero}, {worker("0s"), entry("a", "0s"), 0, ""}},
-		"zero for all":       {{defaults("0s"), "", 336, zero}},
+		"zero after a value": {{"", entry("a", "2160h"), 2160, ""}, {"", entry("a", "0s"), 0, ""}, {"", "", 0, missing}},
+		"zero for all":       {{worker("24h") + defaults("0s"), "", 0, ""}},
+		"hold": {
+			{worker("720h"), hold, 0, ""}, {worker("720h"), "", 0, missing}, {worker("720h"), entry("a", "720h"), 720, ""}},
+		"hold beside a retention": {{"", "a: {compaction_disabled: true, block_retention: 1h}", 0, ""}},
+		"hold for all":            {{"overrides: {compaction_disabled: true}", entry("a", "1h"), 0, ""}},
+		"exempt from a hold":      {{"overrides: {compaction_disabled: true}", "a: {compaction_disabled: false}", 336, ""}},
+		"no compactor":            {{"compactor: {disabled: true}", "a: {compaction_disabled: false}", 0, ""}},
+		"entry without a retention": {
+			{worker("720h") + defaults("24h"), "a" + other, 720, ""}, {defaults("24h"), "a" + other, 720, missing},
+			{worker("720h") + defaults("2160h"), "a" + other, 2160, ""}},
+		"wildcard without a retention": {{worker("720h") + defaults("24h"), `"*"` + other, 720, ""}},
+		"entry beside a wildcard":      {{"", entry(`"*"`, "24h") + "a" + other, 336, ""}},
+		"no entry":                     {{worker("720h") + defaults("24h"), "b" + other, 24, ""}},
+		"two sections":                 {{worker("24h") + "compactor: {compaction: {block_retention: 90d}}", "", 2160, ""}},
 	} {
 		b := new(catalogtest.Bucket)
 		for i, s := range starts {

@@ -12,6 +12,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/generator/forwarder"
 	"github.com/ringctl/ringctl/engine/internal/node/peer"
 	"github.com/ringctl/ringctl/engine/internal/query"
+	"github.com/ringctl/ringctl/engine/internal/storage/tracemarks"
 	"github.com/ringctl/ringctl/engine/internal/write/distributor"
 	"github.com/ringctl/ringctl/engine/internal/write/forwarders"
 	"github.com/ringctl/ringctl/engine/internal/write/receiver"
@@ -107,6 +108,8 @@ func (e *Engine) openDistributor() error {
 	if e.spans != nil {
 		spans = e.spans
 	}
+	refusals := tracemarks.NewRefusalLog(e.storage.Marks)
+	e.life.Add("refusals", refusals.Run)
 	d := distributor.New(distributor.Config{
 		Path: distributor.Path(e.cfg.Distributor.WritePath), PushTimeout: e.cfg.Distributor.Timeout,
 		RetryHint: e.cfg.Distributor.RetryHint, MaxTenants: e.cfg.Tenants.Max,
@@ -115,7 +118,7 @@ func (e *Engine) openDistributor() error {
 		Ingesters: watched.Ingesters, LiveStores: watched.LiveStores, Partitions: watched.Partitions,
 		Pusher: pusher{e.peers}, Stored: e.forward(generators), SpanLog: spans,
 		Limits: e.limits.For, Peers: func() int { return rings.CountHealthy(self) }, Now: time.Now,
-		Log: e.log, Registerer: e.life.Metrics, Received: received, Admit: e.tenants.admit,
+		Log: e.log, Registerer: e.life.Metrics, Received: received, Admit: e.tenants.admit, Refused: refusals.Note,
 	})
 	e.distributor = d
 	e.memory.accountant.Count(memory.Ingest, d.InflightBytes)

@@ -53,7 +53,7 @@ func (s *Storage) openDisks() error {
 			minFreeKey, folder.Root())
 	}
 	s.Bucket = s.BlocksDisk.Spending(s.Bucket, "~marks/", "~cluster/", "overrides/", retention.Prefix,
-		register.Prefix)
+		retention.ClockPrefix, register.Prefix)
 	if s.cfg.Has(config.TargetWorker) {
 		s.removeUnfinished(folder)
 	}

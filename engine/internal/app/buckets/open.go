@@ -65,7 +65,7 @@ func Open(ctx context.Context, cfg *config.Config, m Memory, p *lifecycle.Proces
 	if err := s.viewBackup(ctx); err != nil {
 		return nil, err
 	}
-	s.Bucket = sharedbucket.Wrap(s.Bucket, c.SharedWithTempo)
+	s.Bucket = sharedbucket.Wrap(s.Bucket, config.HidesBlocks(s.cfg))
 	// Some releases converted Tempo's blocks for queries, and left the copies here.
 	if err := os.RemoveAll(filepath.Join(c.WAL.Path, "tempo-blocks")); err != nil {
 		s.log.Warn("cannot remove local copies of Tempo's blocks", "err", err)

@@ -82,6 +82,10 @@ func parseArgs(args []string, env func(string) (string, bool), stderr io.Writer)
 	if err := o.flags(&o.config).Parse(args); err != nil {
 		return nil, err
 	}
+	config.NoteFlags(&o.config, func(name string) bool {
+		_, inEnv := env(envName(name))
+		return inEnv || slices.Contains(given, name)
+	})
 	if slices.Contains(given, "listen.address") && o.config.Clustered() && o.config.ListenHost() != "" {
 		return nil, errors.New("--listen.address has no effect while memberlist.bind_addr is a loopback address; " +
 			"use server.http_listen_address and the endpoints of the receivers")

@@ -20,7 +20,7 @@ type bucketCommand func(ctx context.Context, cfg *config.Config, b bucket.Bucket
 
 var migrateSteps = map[string]bucketCommand{
 	"check":  checkMigration,
-	"hide":   hideBlocks,
+	"hide":   renameBlocks(sharedbucket.Hide),
 	"unhide": renameBlocks(sharedbucket.Unhide),
 }
 
@@ -34,14 +34,6 @@ func (step bucketCommand) run(ctx context.Context, cfg *config.Config, stdout, s
 		return exitFailed
 	}
 	return code
-}
-
-func hideBlocks(ctx context.Context, cfg *config.Config, b bucket.Bucket, stdout, stderr io.Writer) (int, error) {
-	if cfg.Storage.Trace.Backend == "local" {
-		fmt.Fprintln(stderr, "tempod: migrate hide", config.NotShareable)
-		return exitUsage, nil
-	}
-	return renameBlocks(sharedbucket.Hide)(ctx, cfg, b, stdout, stderr)
 }
 
 func renameBlocks(rename func(context.Context, bucket.Bucket) (int, error)) bucketCommand {

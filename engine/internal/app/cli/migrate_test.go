@@ -2,7 +2,6 @@ package cli
 
 import (
 	"fmt"
-	"io"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -10,7 +9,6 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/app/assembly"
-	"github.com/ringctl/ringctl/engine/internal/app/config"
 	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/engine/internal/bucket/local"
 	"github.com/ringctl/ringctl/engine/internal/storage/catalog/catalogtest"
@@ -59,13 +57,7 @@ func TestMigrateCommands(t *testing.T) {
 
 	catalogtest.UploadBlock(t, b, "t", time.Now(), time.Now(), []catalogtest.Span{{Trace: 1, Number: 1}})
 	run("check", long, exitFindings, "run tempod migrate hide")
-	run("hide", "", exitUsage, "needs the backend s3")
-	run("check", "storage: {trace: {shared_with_tempo: true}}", exitUsage, "needs the backend s3")
-	var remote config.Config
-	remote.Storage.Trace.Backend = "s3"
-	if _, err := hideBlocks(t.Context(), &remote, b, io.Discard, io.Discard); err != nil {
-		t.Fatal(err)
-	}
+	run("hide", "", exitOK, "changed: 1")
 	run("check", long, exitOK, "tempod 1")
 	run("unhide", "", exitOK, "changed: 1")
 

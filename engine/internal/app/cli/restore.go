@@ -81,7 +81,7 @@ func (b *backupCommand) openTarget(ctx context.Context, cfg *config.Config) (to 
 	default:
 		to, err = buckets.OpenBucket(ctx, &storage.BucketConfig)
 	}
-	to = sharedbucket.Wrap(to, storage.SharedWithTempo)
+	to = sharedbucket.Wrap(to, config.HidesBlocks(cfg))
 	if b.Merge && !isLocal {
 		to = catalog.Announcing(to)
 	}

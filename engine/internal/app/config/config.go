@@ -5,6 +5,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/generator/remotewrite"
 	"github.com/ringctl/ringctl/engine/internal/node/remotecache"
+	"github.com/ringctl/ringctl/engine/internal/upkeep/retention"
 	"github.com/ringctl/ringctl/engine/internal/write/forwarders"
 	"github.com/ringctl/ringctl/engine/internal/write/usage"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
@@ -45,6 +46,7 @@ type Config struct {
 
 	HTTPPrefix string `yaml:"http_api_prefix"` // before the paths of the query API
 
+	chosen   choices
 	warnings []string // about keys of Tempo, for the log
 	file     string   // from which it was read
 
@@ -167,7 +169,7 @@ type LifecyclerConfig struct {
 	Ring struct {
 		RingConfig        `yaml:",inline"`
 		ReplicationFactor int  `yaml:"replication_factor"`     // 0: 3, or 1 as long as there is one ingester
-		ZoneAwareness     bool `yaml:"zone_awareness_enabled"` // zones are used once all ingesters have it
+		ZoneAwareness     bool `yaml:"zone_awareness_enabled"` // if it is not written: on while there are enough zones
 		// ExcludedZones are comma-separated zones whose ingesters are read-only. Each ingester applies it to itself.
 		ExcludedZones string `yaml:"excluded_zones"`
 	} `yaml:"ring"`
@@ -291,6 +293,7 @@ type WorkerConfig struct {
 
 	retentionInFile, settleInFile bool
 	tenantRetentionInFile         bool // in overrides.defaults
+	compactorDisabled             bool // Tempo's compactor.disabled
 }
 
 // maxMerges keeps concurrent merges, of which each takes about a tenth of the memory limit, within half of that limit.
@@ -314,9 +317,18 @@ func RetentionChosen(c *Config) bool {
 	return c.Worker.retentionInFile || c.Worker.Compaction.BlockRetention != defaultRetention
 }
 
-// ZeroRetentionInDefaults reports whether overrides.defaults has a retention of zero written out.
-func ZeroRetentionInDefaults(c *Config) bool {
-	return c.Worker.tenantRetentionInFile && c.Overrides.Defaults.Compaction.BlockRetention == 0
+// Retention returns all settings that decide how long spans are kept, given those in the overrides file.
+func Retention(c *Config, file tenant.Written) retention.Configuration {
+	defaults := c.Overrides.Defaults.Compaction
+	all := retention.Configuration{
+		Worker:   retention.Setting{Period: c.Worker.Compaction.BlockRetention},
+		Defaults: defaults, ZeroInDefaults: c.Worker.tenantRetentionInFile && defaults.BlockRetention == 0,
+		CompactorDisabled: c.Worker.compactorDisabled, File: file,
+	}
+	if RetentionChosen(c) {
+		all.Worker.Source, all.Worker.InWorker = retention.ConfigFile, true
+	}
+	return all
 }
 
 // GeneratorConfig makes metrics of spans.
@@ -374,7 +386,8 @@ type StorageConfig struct {
 		Poll        time.Duration `yaml:"blocklist_poll"` // at most a minute
 		CacheBytes  int64         `yaml:"cache_bytes"`    // cache of blocks in memory; 0: an eighth of the memory
 		ReadsConfig `yaml:",inline"`
-		// SharedWithTempo hides new blocks from a Tempo that uses the same bucket.
+		// SharedWithTempo hides new blocks from a Tempo that uses the same bucket. If it is not written, blocks are
+		// hidden in object storage, and in a local directory that Tempo has used.
 		SharedWithTempo bool `yaml:"shared_with_tempo"`
 	} `yaml:"trace"`
 }

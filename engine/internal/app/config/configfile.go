@@ -69,6 +69,10 @@ func Parse(cfg *Config, text []byte) error {
 		return nil
 	}
 	root, flagTarget := doc.Content[0], cfg.Target
+	yamltree.Resolve(root)
+	if disabled := yamltree.Get(root, "compactor", "disabled"); disabled != nil {
+		_ = disabled.Decode(&cfg.Worker.compactorDisabled) // a wrong type is reported under the key's new name
+	}
 	warnings, problems := tempoconfig.Adapt(root, schema())
 	cfg.warnings = append(cfg.warnings, warnings...)
 	enableEmptyReceivers(root)
@@ -93,6 +97,8 @@ func Parse(cfg *Config, text []byte) error {
 	note(&cfg.Worker.tenantRetentionInFile, "overrides", "defaults", "compaction", "block_retention")
 	note(&cfg.Frontend.maxMetricsInFile, "query_frontend", "metrics_max_duration")
 	note(&cfg.Frontend.maxSearchInFile, "query_frontend", "max_duration")
+	note(&cfg.chosen.zoneAwareness, "ingester", "lifecycler", "ring", "zone_awareness_enabled")
+	note(&cfg.chosen.sharedWithTempo, "storage", "trace", "shared_with_tempo")
 	note(&cfg.Worker.settleInFile, "backend_worker", "compaction", "compaction_settle")
 	if n := yamltree.Get(root, "ring_admin", "token_file"); n != nil {
 		cfg.RingAdmin.tokenLine = n.Line

@@ -27,10 +27,6 @@ func (c *BucketConfig) Hedging() bucket.Hedging {
 	return map[string]bucket.Hedging{"s3": c.S3.Hedging, "gcs": c.GCS.Hedging, "azure": c.Azure.Hedging}[c.Backend]
 }
 
-// NotShareable explains why blocks in a local folder are not hidden from Tempo.
-const NotShareable = "needs the backend s3, gcs or azure: in a local directory, " +
-	"Tempo deletes tenants that have no Tempo blocks"
-
 func (p *problems) reads(c *Config) {
 	t := &c.Storage.Trace
 	p.check(t.MaxConcurrentReads >= 0, "storage.trace.max_concurrent_reads must not be negative")
@@ -39,7 +35,6 @@ func (p *problems) reads(c *Config) {
 	p.check(t.DiskCache.Path == "" || t.DiskCache.MaxBytes > 0, "storage.trace.disk_cache.path needs max_bytes")
 	p.check(t.Backend != "local" || t.ReadsConfig == ReadsConfig{},
 		"storage.trace: disk_cache, max_concurrent_reads and read_ahead_bytes need the backend s3, gcs or azure")
-	p.check(t.Backend != "local" || !t.SharedWithTempo, "storage.trace.shared_with_tempo %s", NotShareable)
 	p.check(c.Frontend.SlowQuery >= 0, "query_frontend.log_queries_longer_than must not be negative")
 	err := t.Hedging().Validate()
 	p.check(err == nil, "storage.trace.%s: %v", t.Backend, err)

@@ -131,6 +131,9 @@ func (p *keyPage) add(s setting) {
 }
 
 func (p *keyPage) defaultOf(s setting) string {
+	if s.key == "overrides.defaults.compaction.block_retention" { // a written zero differs from its default
+		return ""
+	}
 	var node yaml.Node
 	if err := node.Encode(s.value.Interface()); err != nil && !s.value.IsZero() { // an unset TLS version has no text
 		p.t.Fatalf("%s: %v", s.key, err)

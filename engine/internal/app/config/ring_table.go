@@ -125,6 +125,7 @@ func registerIngester(c *Config, m *membership.Config) {
 	if l.Ring.ZoneAwareness {
 		m.Versions[ring.MarkZones] = ring.ZonesUsed
 	}
+	m.FollowsZones = c.followsZones()
 	m.TokensFile = filepath.Join(c.Storage.Trace.WAL.Path, "ingester-tokens.json")
 }
 

@@ -62,6 +62,7 @@ func TenantRules(cfg *config.Config, log *slog.Logger) (func(tenantID string) co
 	}
 	return func(tenantID string) compactor.Config {
 		rules, _ := limits.compaction(tenantID, CompactionRules(cfg))
+		rules.Retention = config.Retention(cfg, limits.writtenRetentions()).Of(tenantID).Period
 		return rules
 	}, nil
 }
@@ -80,7 +81,7 @@ func NotedRules(cfg *config.Config, log *slog.Logger) func(retention.Settings, s
 			rules, _ = limits.compaction(tenantID, rules)
 			written = limits.writtenRetentions()
 		}
-		rules.Retention = noted.Period(tenantID, (&Retentions{cfg: cfg}).setting(written, tenantID))
+		rules.Retention = noted.Period(tenantID, config.Retention(cfg, written).Of(tenantID))
 		return rules
 	}
 }

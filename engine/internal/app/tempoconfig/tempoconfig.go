@@ -142,15 +142,6 @@ func removeZeros(root *yaml.Node) (warnings []string) {
 	return warnings
 }
 
-// retentionStays warns about disabled compaction, with which Tempo deletes nothing either.
-func retentionStays(root *yaml.Node) []string {
-	value := yamltree.Get(root, "overrides", "defaults", "compaction", "compaction_disabled")
-	if value == nil || isZero(value) {
-		return nil
-	}
-	return []string{fmt.Sprintf("line %d: retention applies although compaction is disabled%sset backend_worker.compaction.block_retention to 0s to stop it", value.Line, unlike)}
-}
-
 // outOfRange warns about numbers that tempod replaces by the nearest one in their range.
 func outOfRange(root *yaml.Node) (warnings []string) {
 	for _, r := range []struct {
@@ -186,12 +177,11 @@ func Adapt(root *yaml.Node, s Schema) ([]string, []error) {
 	keepKafkaTLS(root)
 	keepNoCompression(root)
 	removeEmptyNames(root, s.Rings)
-	warnings := slices.Concat(readClientTLS(root), readServerTLS(root), renameKeys(root))
+	warnings := slices.Concat(readClientTLS(root), readServerTLS(root), keepLongestRetention(root), renameKeys(root))
 	warnings = append(warnings, removeZeros(root)...)
 	warnings = append(warnings, removeDisabledKafka(root)...)
 	warnings = append(warnings, readStorageCache(root)...)
 	warnings = append(warnings, outOfRange(root)...)
-	warnings = append(warnings, retentionStays(root)...)
 	w := walker{warnings: warnings}
 	w.walk(root, s.Type, "")
 	return append(w.warnings, shareKVStore(root, s.Rings)...), w.problems

@@ -100,7 +100,7 @@ func (c *chain) serveBucket() string {
 		user := bucketUser.FindStringSubmatch(r.Header.Get("Authorization"))[1]
 		c.mu.Lock()
 		denied := c.denied != nil && c.denied(user, r)
-		if !denied && putBlock(r) && strings.HasSuffix(r.URL.Path, "/meta.json") {
+		if !denied && putBlock(r) && strings.HasSuffix(r.URL.Path, "/meta.tempod.json") {
 			c.lastBlock[user] = time.Now()
 		}
 		c.mu.Unlock()

@@ -163,7 +163,7 @@ func TestTraceLimits(t *testing.T) {
 func TestLargeExportArrivesWhole(t *testing.T) {
 	testsize.OnlyLong(t)
 	t.Parallel()
-	n := single(t, t.TempDir(), calm+"overrides: {defaults: {global: {max_bytes_per_trace: 50000000}}}\n")
+	n := single(t, t.TempDir(), calm)
 	n.launch()
 	n.ready()
 	rng := rand.New(rand.NewPCG(1, 2))

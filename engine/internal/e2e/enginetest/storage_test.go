@@ -39,7 +39,7 @@ func TestHangingObjectStorage(t *testing.T) {
 			}
 		}
 		store.ServeHTTP(w, r)
-		if r.Method == http.MethodPut && strings.HasSuffix(r.URL.Path, "/meta.json") {
+		if r.Method == http.MethodPut && strings.HasSuffix(r.URL.Path, "/meta.tempod.json") {
 			uploaded.Store(true)
 		}
 	}))

@@ -12,6 +12,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/engine/internal/columnar"
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
+	"github.com/ringctl/ringctl/engine/internal/storage/sharedbucket"
 	"github.com/ringctl/ringctl/internal/spans/tenant"
 )
 
@@ -29,7 +30,7 @@ func (w *world) newBucket() *store {
 	w.blocks = nil
 	s.written = func(name string) {
 		path := strings.Split(name, "/")
-		if len(path) == 3 && path[0] == tenant.Default && path[2] == block.MetaName {
+		if len(path) == 3 && path[0] == tenant.Default && path[2] == "meta.tempod.json" {
 			w.inTurn(func() { w.noteBlock(s, path[1]) })
 		}
 	}
@@ -64,7 +65,7 @@ func (w *world) noteBlock(s *store, id block.ID) {
 }
 
 func readSpanIDs(ctx context.Context, s *store, id block.ID) (*block.Meta, map[[8]byte]bool, error) {
-	b, err := block.Open(ctx, s, tenant.Default, id, block.OpenOptions{})
+	b, err := block.Open(ctx, sharedbucket.Wrap(s, true), tenant.Default, id, block.OpenOptions{})
 	if err != nil {
 		return nil, nil, err
 	}
@@ -90,7 +91,7 @@ func readSpanIDs(ctx context.Context, s *store, id block.ID) (*block.Meta, map[[
 }
 
 func (w *world) loseBlock(s step) {
-	traces := w.stores["traces"]
+	traces := sharedbucket.Wrap(w.stores["traces"], true)
 	for _, b := range slices.Backward(w.blocks) {
 		path := block.Path(tenant.Default, b.id)
 		_, err := traces.Stat(w.ctx, path+block.MetaName)

@@ -6,7 +6,9 @@ import (
 	"context"
 	"errors"
 	"io"
+	"io/fs"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/ringctl/ringctl/engine/internal/bucket"
@@ -102,4 +104,16 @@ func (v view) List(ctx context.Context, prefix string, f func(bucket.Object) err
 		last = o.Name
 		return f(o)
 	})
+}
+
+// UsedByTempo reports whether a local bucket has objects that only Tempo writes: its seed, the index of a tenant, or the
+// bloom filter of a block.
+func UsedByTempo(dir fs.FS) bool {
+	for _, pattern := range []string{"tempo_cluster_seed.json", "*/index.json.gz", "*/index.pb.zst", "*/*/bloom-0"} {
+		names, _ := fs.Glob(dir, pattern) // the patterns are valid
+		if slices.ContainsFunc(names, func(name string) bool { return !strings.HasPrefix(name, "~") }) {
+			return true
+		}
+	}
+	return false
 }

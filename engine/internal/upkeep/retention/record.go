@@ -61,11 +61,6 @@ func (r *Record) Of(tenantID string, configured Setting) Setting {
 	return configured.after(earlier)
 }
 
-// Period returns the retention of [Record.Of]; 0 for no limit.
-func (r *Record) Period(tenantID string, configured Setting) time.Duration {
-	return r.Of(tenantID, configured).Period
-}
-
 // Update reads the record and notes the configured settings in it, if they have changed or the last update is old.
 // Calls must not overlap.
 func (r *Record) Update(ctx context.Context, now time.Time, configured Settings) error {

@@ -24,7 +24,7 @@ var (
 
 func expect(t *testing.T, r *Record, tenantID string, configured Setting, want time.Duration) {
 	t.Helper()
-	if got := r.Period(tenantID, configured); got != want {
+	if got := r.Of(tenantID, configured).Period; got != want {
 		t.Errorf("tenant %s with %+v: got %v, want %v", tenantID, configured, got, want)
 	}
 }

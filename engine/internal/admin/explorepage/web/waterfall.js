@@ -11,7 +11,7 @@
  */
 /** @typedef {{end: number, text: string, label?: string, offset: number, duration: number}} Run */
 /**
- * @typedef {{id: string, start: number, duration: number, spans: Span[], resources: Fields[], limit: number,
+ * @typedef {{id: string, start: number, duration: number, spans: Span[], resources: Fields[],
  *   runs: Record<number, Run>, logsUrl?: string}} Trace
  */
 
@@ -55,21 +55,19 @@ function copyButton(label, text) {
 
 /**
  * Draws an attribute. A value of several lines keeps them, and can be read in the whole window.
- * @type {(key: string, value: string, limit: number) => HTMLElement}
+ * @type {(key: string, value: string) => HTMLElement}
  */
-function field(key, value, limit) {
+function field(key, value) {
   const term = element('dt', '', key);
   const row = element('div', '', term, element('dd', value.includes('\n') ? 'mono lines' : 'mono', value));
-  // Nothing records a cut, which ends at a whole character. The server shows a carriage return as two characters.
-  const lengths = [value, value.replaceAll('\\r', '\r')].map((text) => new TextEncoder().encode(text).length);
-  const isCut = lengths.some((bytes) => limit > 0 && bytes <= limit && bytes > limit - 4);
-  const warning = isCut ? `Probably truncated: ingestion.max_attribute_bytes is ${limit}.` : '';
+  const isCut = value.endsWith('…[truncated]'); // CutMark in internal/spans/trace
+  const warning = 'Truncated by ingestion.max_attribute_bytes.';
   if (isCut) term.after(element('dd', 'callout cut', warning)); // the end of a long value is out of sight
   if (value.length > 32) term.append(' ', copyButton('Copy', value));
   if (value.includes('\n')) {
     term.appendChild(element('button', 'copy', 'Expand')).onclick = () => {
       byId('reader-title').textContent = key;
-      byId('reader-text').textContent = isCut ? `${value}\n\n[${warning}]` : value;
+      byId('reader-text').textContent = value;
       /** @type {HTMLDialogElement} */ (byId('reader')).showModal();
     };
   }
@@ -109,7 +107,7 @@ function logsLink(trace, span, template) {
  */
 function describe(trace, span, links) {
   /** @param {Fields} fields */
-  const table = (fields) => element('dl', '', ...fields.map(([key, value]) => field(key, value, trace.limit)));
+  const table = (fields) => element('dl', '', ...fields.map(([key, value]) => field(key, value)));
   const parts = document.createDocumentFragment();
   parts.append(element('h2', '', span.name), element('p', `key ${span.color}`, link(span.service, links.service, { service: span.service })));
   if (span.status === 'error') parts.append(element('p', 'callout bad', span.message || 'This span failed.'));

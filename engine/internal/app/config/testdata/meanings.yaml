@@ -92,7 +92,7 @@ config.RingConfig:
   auto_forget_unhealthy_periods: Remove another instance from the ring when its heartbeat is older than this many heartbeat timeouts; 0 means never.
 config.LifecyclerConfig.Ring:
   replication_factor: Copies of each span; 0 means 3 copies, or 1 copy while there is only one ingester.
-  zone_awareness_enabled: Put the copies of a span into different zones.
+  zone_awareness_enabled: Put the copies of a span into different zones. If it is not written, that happens while the ingesters have at least as many zones as copies.
 config.LifecyclerConfig:
   num_tokens: Tokens of each ingester; more spread the load more evenly.
   join_after: Time that a new ingester waits before it takes tokens.
@@ -391,9 +391,9 @@ tenant.Read:
   max_metrics_duration: The longest time range of a metrics query; 0 uses the query-frontend's setting.
   unsafe_query_hints: *none
 tenant.Compaction:
-  block_retention: The tenant's traces are deleted after this time; 0 uses the backend worker's setting.
+  block_retention: The tenant's traces are deleted after this time; 0s keeps them. If it is not written, the backend worker's setting applies.
   compaction_window: The tenant's compaction window; 0 uses the backend worker's setting.
-  compaction_disabled: Do not merge the tenant's blocks; retention still applies.
+  compaction_disabled: Do not merge the tenant's blocks, and do not apply the retention to them.
 tenant.MetricsGenerator:
   processors: The metrics to make, such as span-metrics, service-graphs and host-info.
   max_active_series: The most series on one generator; 0 is unlimited.
