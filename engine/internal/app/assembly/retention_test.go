@@ -48,22 +48,26 @@ func TestOnlyWrittenValuesShortenTheRetention(t *testing.T) {
 		"lost tenant": {
 			{"", "a: {block_retention: 2160h}", 2160, ""}, {"", entry(`"*"`, "24h"), 2160, missing},
 			{"", entry(`"*"`, "24h") + entry("a", "24h"), 24, ""}},
-		"another tenant":     {{"", entry("b", "2160h"), 336, ""}},
-		"zero after a value": {{"", entry("a", "2160h"), 2160, ""}, {"", entry("a", "0s"), 0, ""}, {"", "", 0, missing}},
-		"zero for all":       {{worker("24h") + defaults("0s"), "", 0, ""}},
+		"another tenant": {{"", entry("b", "2160h"), 336, ""}},
+		"zero after a value": {
+			{"", entry("a", "2160h"), 2160, ""}, {"", entry("a", "0s"), 0, ""}, {"", "", 0, missing}},
+		"zero for all": {{worker("24h") + defaults("0s"), "", 0, ""}},
 		"hold": {
-			{worker("720h"), hold, 0, ""}, {worker("720h"), "", 0, missing}, {worker("720h"), entry("a", "720h"), 720, ""}},
+			{worker("720h"), hold, 0, ""}, {worker("720h"), "", 0, missing},
+			{worker("720h"), entry("a", "720h"), 720, ""}},
 		"hold beside a retention": {{"", "a: {compaction_disabled: true, block_retention: 1h}", 0, ""}},
 		"hold for all":            {{"overrides: {compaction_disabled: true}", entry("a", "1h"), 0, ""}},
-		"exempt from a hold":      {{"overrides: {compaction_disabled: true}", "a: {compaction_disabled: false}", 336, ""}},
-		"no compactor":            {{"compactor: {disabled: true}", "a: {compaction_disabled: false}", 0, ""}},
+		"exempt from a hold": {
+			{"overrides: {compaction_disabled: true}", "a: {compaction_disabled: false}", 336, ""}},
+		"no compactor": {{"compactor: {disabled: true}", "a: {compaction_disabled: false}", 0, ""}},
 		"entry without a retention": {
 			{worker("720h") + defaults("24h"), "a" + other, 720, ""}, {defaults("24h"), "a" + other, 720, missing},
 			{worker("720h") + defaults("2160h"), "a" + other, 2160, ""}},
 		"wildcard without a retention": {{worker("720h") + defaults("24h"), `"*"` + other, 720, ""}},
 		"entry beside a wildcard":      {{"", entry(`"*"`, "24h") + "a" + other, 336, ""}},
 		"no entry":                     {{worker("720h") + defaults("24h"), "b" + other, 24, ""}},
-		"two sections":                 {{worker("24h") + "compactor: {compaction: {block_retention: 90d}}", "", 2160, ""}},
+		"two sections": {
+			{worker("24h") + "compactor: {compaction: {block_retention: 90d}}", "", 2160, ""}},
 	} {
 		b := new(catalogtest.Bucket)
 		for i, s := range starts {

@@ -70,8 +70,9 @@ func TestLimitsLeaveMarks(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer resp.Body.Close()
-		if warning := resp.Header.Get("Warning"); resp.StatusCode != http.StatusOK || !strings.Contains(warning, "refused") {
-			t.Errorf("%s: got a search with %d and the warning %q, want 200 and a refusal", when, resp.StatusCode, warning)
+		warning := resp.Header.Get("Warning")
+		if resp.StatusCode != http.StatusOK || !strings.Contains(warning, "refused") {
+			t.Errorf("%s: got %d and the warning %q, want a search with a refusal", when, resp.StatusCode, warning)
 		}
 	}
 	check("at once")

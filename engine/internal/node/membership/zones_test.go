@@ -8,7 +8,8 @@ import (
 )
 
 func TestZonesAreUsedWhileThereAreEnough(t *testing.T) {
-	m := instanceState{cfg: &Config{ID: "self", Zone: "a", FollowsZones: true, Lookup: ring.Config{ReplicationFactor: 3}}}
+	cfg := Config{ID: "self", Zone: "a", FollowsZones: true, Lookup: ring.Config{ReplicationFactor: 3}}
+	m := instanceState{cfg: &cfg}
 	now := time.Unix(1_800_000_000, 0)
 	for _, step := range []struct {
 		name, others string

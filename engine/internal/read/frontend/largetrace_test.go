@@ -52,7 +52,7 @@ func TestLookupOfATraceOverItsLimit(t *testing.T) {
 		s := cluster.session(t, query.Request{TraceID: &trace.ID{7}}, false)
 		s.tenants, s.cutsTrace, s.results = []string{""}, true, budget.New(0, "").Query(2<<20, "the test")
 		part, err := s.lookUp(trace.ID{7}, timeRange{})
-		if err != nil || !bytes.Contains(part.Trace, []byte("the root")) ||
+		if err != nil || !bytes.Contains(part.Trace, []byte("the root")) || len(part.missing()) != 1 ||
 			!strings.Contains(strings.Join(part.missing(), ""), "memory of a query") {
 			t.Fatalf("seed %d: without a limit got %v, want the first spans and a gap that names the memory", seed, err)
 		}

@@ -32,8 +32,8 @@ func (s *session) findTrace(r *http.Request, p *params) (*result, error) {
 	}
 	refused := s.refusedSpans(id)
 	if len(refused) > 0 && s.refusePartial && s.chosePartial {
-		return nil, status.Errorf(codes.ResourceExhausted, "the trace is partial; accept that with %s=true. Missing: %s",
-			partialParam, joinMissing(gap.Texts(refused)))
+		return nil, status.Errorf(codes.ResourceExhausted,
+			"the trace is partial; accept that with %s=true. Missing: %s", partialParam, joinMissing(gap.Texts(refused)))
 	}
 	found.AddGaps(refused...)
 	return found, nil
@@ -59,9 +59,12 @@ func (s *session) lookUp(id trace.ID, w timeRange) (*result, error) {
 		if err != nil {
 			continue
 		}
-		if at := slices.Index(found.Missing, search.TraceLimitGap(limit)); at >= 0 {
-			found.Missing[at] = gap.New(gap.Limit, "spans of the trace that exceed %d bytes, because the whole trace "+
-				"does not fit into the memory of a query (querier.max_bytes_per_query)", limit)
+		// The jobs name the tenant's limit as the reason, which is wrong here.
+		byMemory := gap.New(gap.Limit, "spans of the trace that exceed %d bytes, because the whole trace "+
+			"does not fit into the memory of a query (querier.max_bytes_per_query)", limit)
+		if byLimit := search.TraceLimitGap(limit); slices.Contains(found.Missing, byLimit) {
+			found.Missing = slices.DeleteFunc(found.Missing, func(g gap.Gap) bool { return g == byLimit })
+			found.AddGaps(byMemory)
 		}
 	}
 	return found, err

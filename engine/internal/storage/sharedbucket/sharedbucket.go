@@ -106,8 +106,8 @@ func (v view) List(ctx context.Context, prefix string, f func(bucket.Object) err
 	})
 }
 
-// UsedByTempo reports whether a local bucket has objects that only Tempo writes: its seed, the index of a tenant, or the
-// bloom filter of a block.
+// UsedByTempo reports whether a local bucket has objects that only Tempo writes: its seed, the index of a tenant, or
+// the bloom filter of a block.
 func UsedByTempo(dir fs.FS) bool {
 	for _, pattern := range []string{"tempo_cluster_seed.json", "*/index.json.gz", "*/index.pb.zst", "*/*/bloom-0"} {
 		names, _ := fs.Glob(dir, pattern) // the patterns are valid

@@ -130,7 +130,8 @@ func (c *Clock) Update(ctx context.Context, now time.Time) error {
 	}
 	next := last.At(now)
 	if unseen := next.Seen.Sub(last.Seen); !last.Seen.IsZero() && unseen > maxStep {
-		c.log.Info("tempod did not run for a while, or the clock has jumped; this time does not count for the retention",
+		c.log.Info("tempod did not run for a while, or the clock has jumped; "+
+			"this time does not count for the retention",
 			"from", last.Seen, "to", next.Seen)
 	}
 	c.timeline.Store(&next)

@@ -41,7 +41,8 @@ func (c Configuration) Of(tenantID string) Setting {
 		s = Setting{Source: max(where, s.Source, ConfigFile)}
 	}
 
-	s.Size.Bytes, s.Size.Source = highest(c.Defaults.MaxStoredBytes, c.Defaults.MaxStoredBytes > 0, c.File.Sizes, tenantID)
+	size := c.Defaults.MaxStoredBytes
+	s.Size.Bytes, s.Size.Source = highest(size, size > 0, c.File.Sizes, tenantID)
 	return s
 }
 

@@ -75,7 +75,8 @@ func encodeRecords(
 		id := b.TraceID(t)
 		to, err := parts.ActivePartitionForKey(trace.Token(tenantID, id))
 		if err != nil {
-			return nil, 0, nil, fmt.Errorf("partition ring livestore-partitions: trace %s: %w; see: ringctl partitions", id, err)
+			return nil, 0, nil, fmt.Errorf(
+				"partition ring livestore-partitions: trace %s: %w; see: ringctl partitions", id, err)
 		}
 		if otlp = b.AppendTrace(otlp[:0], t); len(otlp)+traceFraming <= limit {
 			add(to, id, otlp)

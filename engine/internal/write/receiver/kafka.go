@@ -39,13 +39,15 @@ func (r *Receiver) openKafka(cfg KafkaConfig) (server, error) {
 	if cfg.InitialOffset == "earliest" {
 		start = kgo.NewOffset().AtStart()
 	}
-	options = append(options, kgo.ConsumeTopics(cfg.Traces.Topics...), kgo.ConsumerGroup(cfg.GroupID), kgo.ConsumeStartOffset(start),
+	options = append(options, kgo.ConsumeTopics(cfg.Traces.Topics...), kgo.ConsumerGroup(cfg.GroupID),
+		kgo.ConsumeStartOffset(start),
 		kgo.FetchMaxBytes(fetchBytes), kgo.FetchMaxPartitionBytes(fetchBytes/4), kgo.MaxConcurrentFetches(1), kgo.AutoCommitMarks(), kgo.BlockRebalanceOnPoll())
 	if slices.ContainsFunc(cfg.Traces.Topics, func(t string) bool { return strings.HasPrefix(t, "^") }) {
 		options = append(options, kgo.ConsumeRegex())
 	}
+	options = append(options, kgo.WithHooks(connectionLog{r.refusals}))
 	// If the records at the group's offset have expired, the oldest records that are left come next.
-	options = append(options, kgo.WithHooks(connectionLog{r.refusals}), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))
+	options = append(options, kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))
 	k := &kafkaReader{r: r, cfg: cfg, opened: make(chan struct{})}
 	if cfg.hasDefaultGroup {
 		options = append(options, kgo.AdjustFetchOffsetsFn(k.continueFormerGroup))

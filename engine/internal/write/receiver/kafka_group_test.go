@@ -29,7 +29,8 @@ func TestDefaultGroupContinuesTheFormerOne(t *testing.T) {
 			cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "otlp_spans"))
 			check(err)
 			defer cluster.Close()
-			client, err := kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...), kgo.DefaultProduceTopic("otlp_spans"))
+			brokers := cluster.ListenAddrs()
+			client, err := kgo.NewClient(kgo.SeedBrokers(brokers...), kgo.DefaultProduceTopic("otlp_spans"))
 			check(err)
 			defer client.Close()
 			for _, value := range []string{"first", "second", "third"} {
@@ -44,9 +45,10 @@ func TestDefaultGroupContinuesTheFormerOne(t *testing.T) {
 				stored <- string(otlp)
 				return Outcome{Accepted: 1}, nil
 			}
-			cfg := KafkaConfig{Brokers: cluster.ListenAddrs(), InitialOffset: c.initial}
+			cfg := KafkaConfig{Brokers: brokers, InitialOffset: c.initial}
 			cfg.SetDefaults()
-			reader, err := newReceiver(Config{}, sink, slog.New(slog.DiscardHandler), prometheus.NewRegistry()).openKafka(cfg)
+			r := newReceiver(Config{}, sink, slog.New(slog.DiscardHandler), prometheus.NewRegistry())
+			reader, err := r.openKafka(cfg)
 			check(err)
 			done := make(chan error)
 			go func() { done <- reader.run(ctx) }()
