@@ -2591,6 +2591,8 @@ components:
               additionalProperties:
                 type: integer
               type: object
+            shardsHidden:
+              type: boolean
           type:
             - "null"
             - object
@@ -2652,6 +2654,8 @@ components:
           type:
             - "null"
             - array
+        pass:
+          type: string
         phases:
           additionalProperties: false
           properties:
