@@ -90,11 +90,14 @@ func labelled(f *dto.MetricFamily, tenantID string) *dto.MetricFamily {
 	return out
 }
 
-// WriteStatus lists the tenants with their series, and the labels with the most values.
-func (g *Generator) WriteStatus(w io.Writer) {
+// WriteStatus lists the tenants that shows accepts, with their series, and the labels with the most values.
+func (g *Generator) WriteStatus(w io.Writer, shows func(tenantID string) bool) {
 	t := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(t, "TENANT\tSERIES\tLIMIT\tLABEL SETS\tOVERFLOW\tLABELS WITH MOST VALUES")
 	for _, i := range g.instances() {
+		if !shows(i.tenant) {
+			continue
+		}
 		i.mu.Lock()
 		s, limit := i.registry.Stats(), i.limits.MaxActiveSeries
 		i.mu.Unlock()

@@ -43,6 +43,7 @@ func TestEveryRouteNeedsTheTokenOfItsTenant(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	e.cfg.MultiTenant = true
 	h := e.api().Handler()
 	code := func(path, token, orgID string) int {
 		r, w := httptest.NewRequest(http.MethodGet, path, http.NoBody), httptest.NewRecorder()
@@ -73,13 +74,17 @@ func TestEveryRouteNeedsTheTokenOfItsTenant(t *testing.T) {
 		{"/status/overrides", "reader-of-everything", true},
 		{"/status/overrides/team-a", "reader-of-team-a-00", true},
 		{"/status/overrides/team-b", "reader-of-team-a-00", false},
-		{"/metrics/generated", "reader-of-team-a-00", false},
+		{"/metrics/generated", "reader-of-team-a-00", true},
 		{"/metrics/generated?tenant=team-a", "reader-of-team-a-00", true},
 		{"/metrics/generated?tenant=team-b", "reader-of-team-a-00", false},
 		{"/metrics/generated", "reader-of-everything", true},
 	} {
-		if got := code(c.path, c.token, "team-a"); (got == http.StatusOK) != c.allowed {
+		if got := code(c.path, c.token, ""); (got == http.StatusOK) != c.allowed {
 			t.Errorf("%s with token %q: %d", c.path, c.token, got)
+		}
+		isOfOthers := !strings.Contains(c.path, "team-a") && c.path != "/metrics/generated"
+		if got := code(c.path, c.token, "team-a"); (got == http.StatusOK) != (c.allowed && !isOfOthers) {
+			t.Errorf("%s with token %q and the header of team-a: %d", c.path, c.token, got)
 		}
 	}
 }

@@ -7,7 +7,6 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
-	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/ringctl/ringctl/engine/internal/admin/overridesapi"
 	"github.com/ringctl/ringctl/engine/internal/app/buckets"
@@ -33,8 +32,10 @@ func (e *Engine) openPorts() (err error) {
 		ConstLabels: prometheus.Labels{"version": build.Version, "revision": build.Revision, "goversion": build.GoVersion},
 	}, func() float64 { return 1 }))
 	e.routes = server.NewMeasuredRouter(reg)
-	e.routes.Handle("GET /ready", &e.life.Ready)
-	e.routes.Handle("GET /metrics", promhttp.HandlerFor(reg, promhttp.HandlerOpts{}))
+	e.routes.HandleFunc("GET /ready", func(w http.ResponseWriter, r *http.Request) {
+		e.life.Ready.Respond(w, server.ViewerOf(r.Context()).Text)
+	})
+	e.routes.Handle("GET /metrics", server.MetricsHandler(reg))
 	e.routes.HandleFunc("GET /api/status/buildinfo", func(w http.ResponseWriter, _ *http.Request) {
 		server.WriteJSON(w, build)
 	})

@@ -3,6 +3,8 @@ package assembly
 import (
 	"cmp"
 	"context"
+	"errors"
+	"io"
 	"net"
 	"net/http"
 	"slices"
@@ -12,6 +14,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/admin/ringadmin"
 	"github.com/ringctl/ringctl/engine/internal/app/config"
 	"github.com/ringctl/ringctl/engine/internal/app/kafka"
+	"github.com/ringctl/ringctl/engine/internal/app/server"
 	"github.com/ringctl/ringctl/engine/internal/app/status"
 	"github.com/ringctl/ringctl/engine/internal/node/peer"
 	"github.com/ringctl/ringctl/engine/internal/write/receiver"
@@ -34,7 +37,11 @@ func (e *Engine) openPages(node *status.Node) (_ *ringadmin.Console, err error) 
 	cfg.Outlooks = ringadmin.NewOutlookReader(ownClient)
 	cfg.MakeRoom = cmp.Or(e.storage.WALDisk, e.storage.BlocksDisk).Spend
 	cfg.Home = e.home()
-	cfg.Home.Headline = headlines.Get
+	cfg.Home.Headline = func(ctx context.Context) ringadmin.Headline {
+		h := headlines.Get(ctx)
+		h.Text = server.ViewerOf(ctx).Text(h.Text)
+		return h
+	}
 	cfg.Home.FirstPage, err = e.openFirstPage()
 	if err != nil {
 		return nil, err
@@ -53,7 +60,8 @@ func (e *Engine) openPages(node *status.Node) (_ *ringadmin.Console, err error) 
 	e.limits.Publish(e.routes, e.life.Metrics)
 	var further []status.Section
 	if e.generator != nil {
-		further = append(further, status.Section{Name: "metrics-generator", Write: e.generator.WriteStatus})
+		further = append(further, status.Section{Name: "metrics-generator",
+			Write: func(w io.Writer, v server.Viewer) { e.generator.WriteStatus(w, v.Sees) }})
 	}
 	node.ServePages(e.routes, VersionLine(e.program.Build), further...)
 	node.Serve(e.routes)
@@ -74,10 +82,19 @@ func (e *Engine) serveConsole(console *ringadmin.Console) {
 	}
 }
 
+// publicReadiness is [Engine.Ready] for a page that every tenant can open.
+func (e *Engine) publicReadiness() error {
+	err := e.Ready()
+	if err == nil || !e.cfg.MultiTenant {
+		return err
+	}
+	return errors.New(server.WithoutTenants(err.Error()))
+}
+
 // home returns the content of the start page.
 func (e *Engine) home() ringadmin.Home {
 	version := ringadmin.Fact{Name: "version", Value: e.program.Build.Version}
-	h := ringadmin.Home{Facts: append([]ringadmin.Fact{version}, e.Facts()...), Ready: e.Ready}
+	h := ringadmin.Home{Facts: append([]ringadmin.Fact{version}, e.Facts()...), Ready: e.publicReadiness}
 	if e.cfg.Has(config.TargetFrontend) {
 		h.Links = append(h.Links,
 			ringadmin.Link{Path: "/api/search", Title: "Search", About: "the newest traces as JSON; ?q= takes TraceQL"},

@@ -45,8 +45,8 @@ cache: {caches: [{roles: [bloom], memcached: {addresses: "CACHE"}}]}
 
 const adminToken = "token-of-the-ring-admin"
 
-// runEveryFeature returns a ready process that ends with the test.
-func runEveryFeature(t *testing.T) *Engine {
+// runEveryFeature returns a ready process that ends with the test. files have further settings.
+func runEveryFeature(t *testing.T, files ...string) *Engine {
 	t.Helper()
 	kafka, err := kfake.NewCluster(kfake.NumBrokers(1))
 	must(t, err)
@@ -58,6 +58,9 @@ func runEveryFeature(t *testing.T) *Engine {
 	address := bucket.Listener.Addr().String() // also of the cache, which is not used without blocks
 	cfg := config.Default(config.TargetAll, t.TempDir())
 	must(t, config.Parse(&cfg, []byte(strings.Replace(everyFeature, "CACHE", address, 1))))
+	for _, text := range files {
+		must(t, config.Parse(&cfg, []byte(text)))
+	}
 	cfg.Storage.Trace.S3.Endpoint = address
 	cfg.Ingest.Kafka.Address = kafka.ListenAddrs()[0]
 	cfg.RingAdmin.TokenFile = filepath.Join(t.TempDir(), "token")

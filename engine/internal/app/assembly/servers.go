@@ -17,6 +17,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/app/workers"
 	"github.com/ringctl/ringctl/engine/internal/node/peer"
 	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
+	"github.com/ringctl/ringctl/internal/support/httpserve"
 )
 
 // openServers adds the checks of health, the pages and the servers. It comes last, because they show and serve all that
@@ -51,14 +52,15 @@ func (e *Engine) openServers() error {
 		return err
 	}
 	if e.ports.Admin != nil {
-		admin := server.AdminHandler(e.adminRoutes(node), nodes, e.program.LogLevel, e.log)
+		admin := server.AdminHandler(e.adminRoutes(node), nodes, e.program.LogLevel, e.log,
+			slices.Concat(e.cfg.Server.Hosts(), []string{e.cfg.Server.AdminAddress})...)
 		e.serveHTTP("admin server", e.ports.Admin, admin)
 	}
 	nodeListener := signs.NodeListener()
 	e.life.Add("grpc server", func(ctx context.Context) error { return nodes.Run(ctx, nodeListener) })
 	announced, _ := config.Announced(e.cfg)
-	e.serveHTTP("http server", e.ports.HTTP,
-		server.CheckHosts(e.ports.HTTP, e.cfg.Server.Hosts(), announced, e.log, signs.AtQueryPort(e.api().Handler())))
+	e.serveHTTP("http server", e.ports.HTTP, httpserve.CheckHosts(e.ports.HTTP.Addr(), server.HostsSetting,
+		e.cfg.Server.Hosts(), signs.AtQueryPort(e.api().Handler()), announced, e.cfg.Server.HTTPAddress, e.cfg.APIHost()))
 	if e.worker != nil {
 		workers.ServeMerges(e.worker, nodes.Server, e.life)
 	}
@@ -74,7 +76,8 @@ func (e *Engine) serveHTTP(name string, l net.Listener, h http.Handler) {
 
 // api describes the handler of the HTTP port.
 func (e *Engine) api() server.API {
-	api := server.API{Routes: e.routes, Prefix: e.cfg.HTTPPrefix, Tokens: e.ports.Tokens, Tenants: &e.tenants.folders}
+	api := server.API{Routes: e.routes, Prefix: e.cfg.HTTPPrefix, Tokens: e.ports.Tokens, Tenants: &e.tenants.folders,
+		MultiTenant: e.cfg.MultiTenant, Pass: e.ports.Pass}
 	if e.frontend != nil {
 		api.Streaming = e.frontend.RegisterStreaming
 	}

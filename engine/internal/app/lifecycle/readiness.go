@@ -69,10 +69,10 @@ func runChecks(checks []readyCheck) error {
 	return all
 }
 
-// ServeHTTP serves the path /ready.
-func (r *Readiness) ServeHTTP(w http.ResponseWriter, _ *http.Request) {
+// Respond writes the page /ready. visible returns the part of a reason that the caller may see.
+func (r *Readiness) Respond(w http.ResponseWriter, visible func(message string) string) {
 	if err := r.Err(); err != nil {
-		http.Error(w, "not ready: "+err.Error(), http.StatusServiceUnavailable)
+		http.Error(w, "not ready: "+visible(err.Error()), http.StatusServiceUnavailable)
 		return
 	}
 	fmt.Fprintln(w, "ready")
@@ -80,6 +80,6 @@ func (r *Readiness) ServeHTTP(w http.ResponseWriter, _ *http.Request) {
 	warnings := r.warnings
 	r.mu.Unlock()
 	if err := runChecks(warnings); err != nil {
-		fmt.Fprintln(w, "warning:", err)
+		fmt.Fprintln(w, "warning:", visible(err.Error()))
 	}
 }

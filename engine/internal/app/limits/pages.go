@@ -86,16 +86,19 @@ func (o *Overrides) serveTenant(w http.ResponseWriter, r *http.Request) {
 		"using_default_or_wildcard_runtime_overrides": source, "user_configurable_overrides": own})
 }
 
-// serveWriteLimits lists the limits on writes of all tenants. Like /metrics it needs no token, so it leaves out the
-// other sections, which can name attributes and their values.
-func (o *Overrides) serveWriteLimits(w http.ResponseWriter, _ *http.Request) {
+// serveWriteLimits lists the limits on writes, of the tenants that the viewer may see. Like /metrics it needs no token,
+// so it leaves out the other sections, which can name attributes and their values.
+func (o *Overrides) serveWriteLimits(w http.ResponseWriter, r *http.Request) {
+	viewer := server.ViewerOf(r.Context())
 	all, byTenant := o.OfOperator(), map[string]any{}
 	of := func(id string) any {
 		l := all.For(id)
 		return map[string]any{"ingestion": l.Ingestion, "global": l.Global}
 	}
 	for _, id := range all.Tenants() {
-		byTenant[id] = of(id)
+		if viewer.Sees(id) {
+			byTenant[id] = of(id)
+		}
 	}
 	fmt.Fprint(server.TextResponse(w), yamlText(map[string]any{"defaults": of(tenant.Wildcard), "overrides": byTenant}))
 }

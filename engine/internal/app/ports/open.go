@@ -7,6 +7,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/app/config"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
+	"github.com/ringctl/ringctl/internal/support/httpserve"
 )
 
 // Unauthenticated returns, by name, the ports beyond loopback on which this process accepts other nodes without
@@ -36,15 +37,13 @@ func (p *Ports) WarnUnauthenticated(cluster *gossip.Cluster) {
 	}
 }
 
-// WarnOpenAPI logs that other hosts can query without a credential, unless someone has chosen the address. Any
-// configuration file moves the API of a single process from loopback to all interfaces.
+// WarnOpenAPI logs that other hosts can query without a credential, as in a cluster or in the image, unless someone has
+// chosen the address of the API.
 func WarnOpenAPI(cfg *config.Config, api net.Addr, log *slog.Logger) {
-	addr, _ := api.(*net.TCPAddr)
 	needsToken, isChosen := cfg.Tenants.TokenFile != "", cfg.Server.HTTPAddress != ""
-	if !cfg.Has(config.TargetFrontend) || needsToken || isChosen || addr.IP.IsLoopback() {
+	if !cfg.Has(config.TargetFrontend) || needsToken || isChosen || httpserve.OnLoopback(api) {
 		return
 	}
-	log.Warn("the HTTP API listens on all interfaces, which is the default with a configuration file or in a cluster, "+
-		"and queries need no token; set server.http_listen_address (127.0.0.1 for this machine only), or tenants.token_file",
-		"addr", addr)
+	log.Warn("the HTTP API accepts queries from other hosts without a token; to confirm or change this, set "+
+		"server.http_listen_address (127.0.0.1 for this machine only), or tenants.token_file", "addr", api)
 }

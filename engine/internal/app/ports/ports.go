@@ -4,6 +4,7 @@ package ports
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"crypto/tls"
 	"errors"
 	"fmt"
@@ -31,6 +32,7 @@ type Ports struct {
 	TLS     *security.Source // nil without certificates
 	NodeTLS *security.Source // of the gRPC port and of calls to other nodes
 	Tokens  *auth.Tokens     // nil if clients need none
+	Pass    string           // with which ringctl sees all tenants; "" if it needs none. See ringapi.Node.
 
 	cfg          *config.Config
 	env          virtual.Environment // nil for the real network
@@ -58,6 +60,9 @@ func Open(cfg *config.Config, env virtual.Environment, process *lifecycle.Proces
 	p.Tokens, err = auth.Open(auth.Config{File: cfg.Tenants.TokenFile, MultiTenant: cfg.MultiTenant}, p.log)
 	if err != nil {
 		return nil, fmt.Errorf("tenants.token_file: %w", err)
+	}
+	if p.Tokens != nil && cfg.MultiTenant {
+		p.Pass = rand.Text()
 	}
 	p.HTTP, err = p.listen("HTTP API", "server.http_listen_port", cmp.Or(s.HTTPAddress, cfg.APIHost()), s.HTTPPort)
 	if err != nil {

@@ -123,8 +123,9 @@ func (l Local) RingsWithOutdatedSpans() (names []string) {
 	return names
 }
 
-// WriteStatus lists the replicas that hold the same recent spans as those of this process.
-func (l Local) WriteStatus(w io.Writer) {
+// WriteStatus lists the replicas that hold the same recent spans as those of this process. Its notes are
+// only about the tenants that shows accepts.
+func (l Local) WriteStatus(w io.Writer, shows func(tenantID string) bool) {
 	t := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	for role, r := range l {
 		for _, p := range r.Status() {
@@ -136,7 +137,9 @@ func (l Local) WriteStatus(w io.Writer) {
 	over := map[string]bool{}
 	for _, r := range l {
 		for _, id := range r.Store().OverColumnLimit() {
-			over[id] = true
+			if shows(id) {
+				over[id] = true
+			}
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(over)) {

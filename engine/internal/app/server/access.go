@@ -18,9 +18,12 @@ const (
 	OverridesPath = "/status/overrides"
 )
 
+// everyTenant stands for all tenants in the place of a name.
+const everyTenant = "*"
+
 // accessOfPath returns the access that a request to the HTTP port needs if clients have tokens: all paths of the API
 // that concern tenants need one. Health checks, metrics and ring pages, which checks and Prometheus read, do not, and
-// ring changes have their own check.
+// ring changes have their own check. These pages show only the tenants that their [Viewer] may see.
 func accessOfPath(r *http.Request) auth.Access {
 	if access := accessOfMethod(r.URL.Path); access != "" {
 		return access
@@ -43,20 +46,20 @@ func accessOfPath(r *http.Request) auth.Access {
 // only a token without a list of tenants permits.
 func tenantOfPath(r *http.Request) string {
 	if r.URL.Path == GeneratedPath {
-		return cmp.Or(r.URL.Query().Get("tenant"), "*")
+		return cmp.Or(r.URL.Query().Get("tenant"), everyTenant)
 	}
 	if r.URL.Path == UsagePath || r.URL.Path == OverridesPath {
-		return "*"
+		return everyTenant
 	}
 	if id, ok := strings.CutPrefix(r.URL.Path, OverridesPath+"/"); ok {
-		return cmp.Or(id, "*")
+		return cmp.Or(id, everyTenant)
 	}
 	rest, _ := strings.CutPrefix(r.URL.Path, ringapi.Prefix+"/tenants/")
 	if rest == r.URL.Path {
 		return ""
 	}
 	id, _, _ := strings.Cut(rest, "/")
-	return cmp.Or(id, "*")
+	return cmp.Or(id, everyTenant)
 }
 
 // withTenantOfPath lets the tokens of next apply to the tenant that a path names.

@@ -19,6 +19,10 @@ type API struct {
 	Routes *Router
 	Prefix string       // http_api_prefix
 	Tokens *auth.Tokens // nil if clients need none
+	// MultiTenant is multitenancy_enabled. Without it, there is no other tenant to hide.
+	MultiTenant bool
+	// Pass takes the place of a token for all tenants on the pages that need no token. See ringapi.Node.
+	Pass string
 	// Tenants knows the tenants that the file system would confuse.
 	Tenants interface{ Check(tenantID string) error }
 	// Streaming registers the streaming query API. It is nil without a query-frontend.
@@ -27,14 +31,14 @@ type API struct {
 
 // Handler returns the handler of the HTTP port. Paths are checked after the prefix has been removed from them.
 func (a API) Handler() http.Handler {
-	pages := a.withSlashAfterPrefix(withPrefix(a.Prefix, withTenantOfPath(a.Guarded())))
+	pages := a.withSlashAfterPrefix(withPrefix(a.Prefix, a.withViewer(withTenantOfPath(a.Guarded()))))
 	streaming := func(r *http.Request) auth.Access { return accessOfMethod(r.URL.Path) }
 	return a.Tokens.Handler(streaming, a.withStreaming(pages))
 }
 
 // Guarded returns the routes behind the checks of tokens and tenants.
 func (a API) Guarded() http.Handler {
-	return a.Tokens.Handler(accessOfPath, a.withDistinctTenants(a.Routes))
+	return a.Tokens.Handler(accessOfPath, withVisibleTenant(a.withDistinctTenants(a.Routes)))
 }
 
 // withDistinctTenants refuses the requests of a tenant that the file system would confuse with another. They would

@@ -60,8 +60,13 @@ const callTimeout = 1500 * time.Millisecond
 func (p *Node) Serve(routes *server.Router) {
 	var leases ringapi.LeaseTable
 	settings := p.publicSettings(p.Config)
-	routes.HandleFunc("GET "+ringapi.PathNode, func(w http.ResponseWriter, _ *http.Request) {
-		server.WriteJSON(w, p.describeNode(settings, leases.List(time.Now())))
+	routes.HandleFunc("GET "+ringapi.PathNode, func(w http.ResponseWriter, r *http.Request) {
+		n, err := confine(p.describeNode(settings, leases.List(time.Now())), server.ViewerOf(r.Context()))
+		if err != nil {
+			http.Error(w, err.Error(), http.StatusInternalServerError)
+			return
+		}
+		server.WriteJSON(w, n)
 	})
 	if p.Rings.Cluster == nil {
 		return
@@ -82,6 +87,7 @@ func (p *Node) Serve(routes *server.Router) {
 			}
 		}
 		n := p.describeNode(settings, granted)
+		n.Pass = p.Ports.Pass
 		if req.Blocks != nil {
 			n.UnknownBlocks = p.unknownBlocks(req.Blocks)
 		}
