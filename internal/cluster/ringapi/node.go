@@ -10,6 +10,10 @@ const PathNode = Prefix + "/node"
 // PassHeader is the header of an HTTP request that holds [Node].Pass.
 const PassHeader = "X-Tempod-Pass"
 
+// AllTenants is the label tenant of the series with the totals of all tenants, which a caller gets who has neither a
+// token nor a pass. No tenant can have this name.
+const AllTenants = "<all>"
+
 // Node describes a tempod process: the inputs of safety decisions that no ring contains.
 type Node struct {
 	Product string `json:"product"`

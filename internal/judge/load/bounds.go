@@ -3,6 +3,7 @@ package load
 import (
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/cluster/product"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
 // bound is a limit with the settings of one tenant, or a limit of whole instances.
@@ -17,6 +18,9 @@ type bound struct {
 
 // bounds returns the limits of a tenant in a layout, or those of whole instances for nil.
 func (r *Ring) bounds(t *Tenant, l *layout, shards model.Shards) (out []bound) {
+	if t != nil && t.ID == ringapi.AllTenants { // no limit applies to the total
+		return nil
+	}
 	for i := range r.intake.Limits {
 		b, o := bound{Limit: &r.intake.Limits[i], tenant: t, layout: l}, r.report.overrides
 		if b.OfTenant != (t != nil) {

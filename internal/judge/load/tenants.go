@@ -6,6 +6,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/cluster/product"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
 // addDistributors adds the load of the distributors, and the rate limits that they apply.
@@ -31,6 +32,9 @@ func (b *builder) addDistributors() {
 	}
 	for _, t := range b.Tenants {
 		limit := b.overrides.Number(t.ID, l.Rate.Setting) * l.Rate.Scale / b.rateDivisor(t)
+		if t.ID == ringapi.AllTenants { // no limit applies to the total
+			limit = 0
+		}
 		for i, m := range b.Distributors {
 			offered := offers[i].of(t.index)
 			t.offered, t.mostOffered = t.offered+offered, max(t.mostOffered, offered)

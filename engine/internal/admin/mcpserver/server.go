@@ -55,8 +55,8 @@ func New(api http.Handler, version, defaults string, log *slog.Logger, reg prome
 				return &mcp.CallToolResult{Meta: t.meta(), Content: []mcp.Content{&mcp.TextContent{Text: text}}}, nil
 			})
 	}
-	// Without sessions, each request may reach another frontend. The rest of the API has no protection against DNS rebinding
-	// either, and with it proxies on the same host would have to change the Host header.
+	// Without sessions, each request may reach another frontend. The listener checks the Host header for the whole API.
+	// The check of the library would also refuse the names that a user has allowed.
 	return mcp.NewStreamableHTTPHandler(func(*http.Request) *mcp.Server { return server },
 		&mcp.StreamableHTTPOptions{Stateless: true, JSONResponse: true, DisableLocalhostProtection: true})
 }

@@ -104,8 +104,9 @@ func TestNoRouteShowsAnotherTenant(t *testing.T) {
 	viaGateway := bearer("token-of-the-operator")
 	maps.Copy(viaGateway, shop)
 	for tokens, senders := range map[string][]http.Header{
-		"":              {shop, {"X-Scope-Orgid": {"shop|blog"}}, {"X-Scope-Orgid": {"*"}}},
-		tokensOfTenants: {bearer("token-of-the-shop-00"), viaGateway, bearer("wrong"), {"X-Scope-Orgid": {"payroll"}}, {}},
+		"": {shop, {"X-Scope-Orgid": {"shop|blog"}}, {"X-Scope-Orgid": {"*"}}},
+		tokensOfTenants: {bearer("token-of-the-shop-00"), viaGateway, bearer("wrong"),
+			{"X-Scope-Orgid": {"payroll"}}, {}},
 	} {
 		e := runWithPayroll(t, tokens)
 		for _, op := range operations() {
@@ -184,7 +185,8 @@ func TestNoRouteShowsASecret(t *testing.T) {
 	e := runEveryFeature(t, strings.ReplaceAll(`
 storage: {trace: {s3: {secret_key: PASSWORD}}}
 overrides: {defaults: {metrics_generator: {remote_write_headers: {Authorization: PASSWORD}}}}
-metrics_generator: {storage: {remote_write_flush_deadline: 1ms, remote_write: [{url: "http://ann:PASSWORD@127.0.0.1:0/"}]}}
+metrics_generator:
+  storage: {remote_write_flush_deadline: 1ms, remote_write: [{url: "http://ann:PASSWORD@127.0.0.1:0/"}]}
 `, "PASSWORD", password))
 	storeExampleTrace(t, e)
 	targets := map[string][]string{}
@@ -206,8 +208,8 @@ metrics_generator: {storage: {remote_write_flush_deadline: 1ms, remote_write: [{
 	for name, all := range targets {
 		for _, target := range all {
 			_, text := request(t, http.MethodGet, "http://"+addressOf(e, name)+target, nil, nil)
-			// The arguments of the test stand for flags with secrets.
-			if strings.Contains(text, password) || strings.Contains(text, adminToken) || strings.Contains(text, "-test.") {
+			showsFlags := strings.Contains(text, "-test.") // those of the test stand for flags with secrets
+			if showsFlags || strings.Contains(text, password) || strings.Contains(text, adminToken) {
 				t.Errorf("%s %s shows a secret or a flag: %.500s", name, target, text)
 			}
 		}

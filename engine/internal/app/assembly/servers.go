@@ -59,8 +59,9 @@ func (e *Engine) openServers() error {
 	nodeListener := signs.NodeListener()
 	e.life.Add("grpc server", func(ctx context.Context) error { return nodes.Run(ctx, nodeListener) })
 	announced, _ := config.Announced(e.cfg)
-	e.serveHTTP("http server", e.ports.HTTP, httpserve.CheckHosts(e.ports.HTTP.Addr(), server.HostsSetting,
-		e.cfg.Server.Hosts(), signs.AtQueryPort(e.api().Handler()), announced, e.cfg.Server.HTTPAddress, e.cfg.APIHost()))
+	api := httpserve.CheckHosts(e.ports.HTTP.Addr(), server.HostsSetting, e.cfg.Server.Hosts(),
+		signs.AtQueryPort(e.api().Handler()), announced, e.cfg.Server.HTTPAddress, e.cfg.APIHost())
+	e.serveHTTP("http server", e.ports.HTTP, api)
 	if e.worker != nil {
 		workers.ServeMerges(e.worker, nodes.Server, e.life)
 	}

@@ -18,12 +18,14 @@ func TestHostsOfListeners(t *testing.T) {
 		inImage    bool
 		want       string // the hosts of the API, of OTLP/gRPC and of the gRPC port
 	}{
-		{"any file", "backend_worker: {compaction: {block_retention: 48h}}", false, "127.0.0.1|127.0.0.1:4317|127.0.0.1"},
+		{"any file", "backend_worker: {compaction: {block_retention: 48h}}", false,
+			"127.0.0.1|127.0.0.1:4317|127.0.0.1"},
 		{"open API", "server: {http_listen_address: 0.0.0.0}", false, "0.0.0.0|127.0.0.1:4317|127.0.0.1"},
 		{"cluster", "memberlist: {join_members: [seed]}", false, "|:4317|"},
 		{"image", "", true, "0.0.0.0|0.0.0.0:4317|127.0.0.1"},
 		{"image with addresses", written, true, "127.0.0.2|127.0.0.3:4317|127.0.0.1"},
-		{"image with a local cluster", "memberlist: {bind_addr: [127.0.0.2]}", true, "127.0.0.2|127.0.0.2:4317|127.0.0.2"},
+		{"image with a local cluster", "memberlist: {bind_addr: [127.0.0.2]}", true,
+			"127.0.0.2|127.0.0.2:4317|127.0.0.2"},
 	} {
 		file := t.TempDir() + "/tempod.yaml"
 		write(t, file, c.file)
@@ -46,7 +48,8 @@ func TestHostsOfListeners(t *testing.T) {
 }
 
 func TestListenAddressWithoutEffectIsRefused(t *testing.T) {
-	_, err := parseArgs([]string{"--listen.address=0.0.0.0", "--memberlist.bind-addr=127.0.0.1"}, noVariables, io.Discard)
+	args := []string{"--listen.address=0.0.0.0", "--memberlist.bind-addr=127.0.0.1"}
+	_, err := parseArgs(args, noVariables, io.Discard)
 	if err == nil || !strings.Contains(err.Error(), "server.http_listen_address") {
 		t.Errorf("got the error %v, want one that names the setting to use", err)
 	}

@@ -9,13 +9,12 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 	dto "github.com/prometheus/client_model/go"
+
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
-// allTenants is the value of the label tenant in a series that stands for all tenants. No tenant can have this name.
-const allTenants = "<all>"
-
-// MetricsHandler serves the metrics of the process, as far as the viewer of a request may see them. A viewer who sees no
-// tenant is typically a Prometheus without a token. It gets totals, so that its alerts and dashboards work.
+// MetricsHandler serves the metrics of the process, as far as the viewer of a request may see them. A viewer who sees
+// no tenant is typically a Prometheus without a token. It gets totals, so that its alerts and dashboards work.
 func MetricsHandler(reg prometheus.Gatherer) http.Handler {
 	whole := promhttp.HandlerFor(reg, promhttp.HandlerOpts{})
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -61,7 +60,7 @@ func totalsOf(f *dto.MetricFamily) (totals []*dto.Metric) {
 			continue
 		}
 		labels := slices.Clone(m.Label)
-		labels[i] = &dto.LabelPair{Name: new("tenant"), Value: new(allTenants)}
+		labels[i] = &dto.LabelPair{Name: new("tenant"), Value: new(ringapi.AllTenants)}
 		key, value := "", m.GetCounter().GetValue()+m.GetGauge().GetValue()
 		for _, l := range labels {
 			key += fmt.Sprintf("%s=%q", l.GetName(), l.GetValue())

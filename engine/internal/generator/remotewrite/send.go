@@ -84,7 +84,8 @@ func (s *sender) send(ctx context.Context, version string, packed []byte) {
 	_, err = s.api.Write(ctx, kind, remote.WriteModeNone, encoded(request), remote.WithWriteRetryCallback(func(err error) {
 		s.w.metrics.retries.WithLabelValues(s.tenant).Inc()
 		if ctx.Err() == nil && !s.failing.Swap(true) {
-			s.w.log.Warn("remote write fails, samples are kept and sent later", "tenant", s.tenant, "url", s.url, "err", err)
+			s.w.log.Warn("remote write fails, samples are kept and sent later",
+				"tenant", s.tenant, "url", s.url, "err", err)
 		}
 	}))
 	switch {

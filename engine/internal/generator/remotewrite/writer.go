@@ -202,7 +202,8 @@ func (s *sender) append(samples *Samples) error {
 	removed, err := s.push(version, packed)
 	if removed > 0 {
 		s.w.metrics.dropped.WithLabelValues(s.tenant, "queue_full").Add(float64(removed))
-		s.w.log.Error("remote-write queue is full, the oldest samples were dropped", "tenant", s.tenant, "url", s.url, "collections", removed)
+		s.w.log.Error("remote-write queue is full, the oldest samples were dropped",
+			"tenant", s.tenant, "url", s.url, "collections", removed)
 	}
 	return err
 }
