@@ -27,16 +27,16 @@ func TestGuardChart(t *testing.T) {
 		args = "Deployment.CONTAINER.args"
 	)
 	for _, c := range []struct{ values, path, want string }{
-		{"{}", args, "tls.key]"},
-		{"{}", hook + "failurePolicy", "Ignore"},
-		{"{}", hook + "namespaceSelector.matchExpressions.0.values", "[traces]"},
-		{"{}", hook + "clientConfig.caBundle", "LS0tLS1CRUdJTi"}, // -----BEGIN
+		{"enforce: false", args, "tls.key]"},
+		{"enforce: false", hook + "failurePolicy", "Ignore"},
+		{"enforce: false", hook + "namespaceSelector.matchExpressions.0.values", "[traces]"},
+		{"enforce: false", hook + "clientConfig.caBundle", "LS0tLS1CRUdJTi"}, // -----BEGIN
 		{"enforce: true", hook + "failurePolicy", "Fail"},
 		{"enforce: true", hook + "clientConfig.service.port", "9444"},
 		{"enforce: true", "Service.spec.ports.1", "port:9444 targetPort:enforcing"},
 		{"enforce: true", "Deployment.CONTAINER.ports.0.name", "enforcing"},
-		{"{}", "Deployment.CONTAINER.ports.0.name", "webhook"},
-		{"{}", "ValidatingWebhookConfiguration.webhooks.1.failurePolicy", "Fail"},
+		{"enforce: false", "Deployment.CONTAINER.ports.0.name", "webhook"},
+		{"enforce: false", "ValidatingWebhookConfiguration.webhooks.1.failurePolicy", "Fail"},
 		{"deletions: report", "ValidatingWebhookConfiguration.webhooks.2.rules.0.operations", "[DELETE]"},
 		{"{enforce: true, deletions: enforce}", "ValidatingWebhookConfiguration.webhooks.2.failurePolicy", "Ignore"},
 		{"{enforce: true, deletions: enforce, rollouts: report}", args, "--deletions=enforce --rollouts=report]"},
@@ -63,10 +63,14 @@ func TestGuardChart(t *testing.T) {
 		{"prometheusRule: {enabled: true}", "PrometheusRule.spec.groups.0.rules.0.alert", "RingctlBlind"},
 		{"prometheusRule: {enabled: true}", "PrometheusRule.spec.groups.1.rules.0.expr", `{namespace="traces"}`},
 		{"serviceMonitor: {enabled: true, labels: {team: a}}", "ServiceMonitor.metadata.labels.team", "a"},
+		{"{}", "error", "--set enforce=false only reports"},
 		{"enforced: true", "error", "enforced"},
 	} {
 		cmd := exec.CommandContext(t.Context(), "helm", "template", "ringctl", "ringctl", "-n", "traces", "-f", "-",
 			"--kube-version", "1.30.0")
+		if !strings.Contains(c.values, "enforce: ") && c.values != "{}" {
+			cmd.Args = append(cmd.Args, "--set", "enforce=false")
+		}
 		cmd.Stdin = strings.NewReader(c.values)
 		manifests, err := cmd.CombinedOutput()
 		all := tree{}

@@ -1,7 +1,7 @@
 # Install the chart in the namespace of the cluster that it guards. docs/recipes/guard.md explains it.
 
-# false only reports what the guard would refuse or forget.
-enforce: false
+# You must choose. true refuses unsafe evictions, and false only reports what the guard would refuse or forget.
+enforce:
 # What Kubernetes does with an eviction or a scale-down while no replica responds: Fail or Ignore. It is Ignore without enforce.
 failurePolicy: Fail
 # Judge the deletion of a pod, as in a rolling update, like its eviction: ignore, report or enforce.

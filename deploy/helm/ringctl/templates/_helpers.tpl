@@ -1,4 +1,8 @@
+{{/* Every template begins with the name, so this is the place for the one value that has no default. */}}
 {{- define "ringctl.name" -}}
+{{- if not (kindIs "bool" .Values.enforce) -}}
+{{- fail "choose what the guard does: --set enforce=true refuses unsafe evictions, and --set enforce=false only reports them" -}}
+{{- end -}}
 {{ .Release.Name }}-guard
 {{- end }}
 
@@ -14,7 +18,7 @@ labels: {{- include "ringctl.selectorLabels" . | nindent 2 }}
 {{- end }}
 
 {{- define "ringctl.podSettings" -}}
-serviceAccountName: {{ include "ringctl.name" . }}
+serviceAccountName: ringctl-guard
 priorityClassName: {{ .Values.priorityClassName | quote }}
 nodeSelector: {{ toJson .Values.nodeSelector }}
 tolerations: {{ toJson .Values.tolerations }}

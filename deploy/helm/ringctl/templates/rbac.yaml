@@ -1,6 +1,10 @@
+{{- /* The name is the same in every release, because tempod's chart lets this account read its cluster secret. */ -}}
 apiVersion: v1
 kind: ServiceAccount
-metadata: {{- include "ringctl.metadata" . | nindent 2 }}
+metadata:
+  name: ringctl-guard
+  namespace: {{ .Release.Namespace | quote }}
+  labels: {{- include "ringctl.selectorLabels" . | nindent 4 }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -27,4 +31,4 @@ kind: RoleBinding
 metadata: {{- include "ringctl.metadata" . | nindent 2 }}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ include "ringctl.name" . }}}
 subjects:
-  - {kind: ServiceAccount, name: {{ include "ringctl.name" . }}, namespace: {{ .Release.Namespace | quote }}}
+  - {kind: ServiceAccount, name: ringctl-guard, namespace: {{ .Release.Namespace | quote }}}
