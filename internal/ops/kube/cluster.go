@@ -28,6 +28,7 @@ type Cluster struct {
 	kubectl *Kubectl
 	pods    kubeapi.List[pod]
 	sets    kubeapi.List[statefulSet]
+	secrets clusterSecrets
 
 	mu     sync.Mutex
 	target Target
@@ -145,7 +146,7 @@ func (c *Cluster) Dial(ctx context.Context, addr string) (net.Conn, error) {
 	if err != nil {
 		return nil, fmt.Errorf("forward a connection to port %s of pod %s: %w", port, p.Metadata.Name, err)
 	}
-	return conn, nil
+	return c.authenticate(ctx, conn, p, port)
 }
 
 // find returns the pod with an IP address; nil if there is none. Pods that have ended keep their address in the list.
@@ -156,16 +157,22 @@ func (c *Cluster) find(ctx context.Context, ip string) (*pod, error) {
 		if err != nil {
 			return nil, err
 		}
-		for i := range pods {
-			if p := &pods[i]; p.Status.PodIP == ip && (found == nil || p.Status.Phase == "Running") {
-				found = p
-			}
-		}
+		found = withIP(pods, ip)
 		if found != nil {
 			break
 		}
 	}
 	return found, nil
+}
+
+// withIP prefers a running pod.
+func withIP(pods []pod, ip string) (found *pod) {
+	for i := range pods {
+		if p := &pods[i]; p.Status.PodIP == ip && (found == nil || p.Status.Phase == "Running") {
+			found = p
+		}
+	}
+	return found
 }
 
 // Log returns the last lines that the gossip node in a pod has logged. If previous is true, they are those of the process

@@ -49,7 +49,13 @@ func (c *Inside) Name() string { return c.target.Namespace }
 
 // Dial connects to an address directly.
 func (c *Inside) Dial(ctx context.Context, addr string) (net.Conn, error) {
-	return new(net.Dialer).DialContext(ctx, "tcp", addr)
+	conn, err := new(net.Dialer).DialContext(ctx, "tcp", addr)
+	if err != nil {
+		return nil, err
+	}
+	host, port, _ := net.SplitHostPort(addr) // the dialer has checked it
+	pods, _ := c.pods.LastWithVersion()      // a dial must not wait for the API server
+	return c.authenticate(ctx, conn, withIP(pods, host), port)
 }
 
 // DialsDirectly tells a client that it also reaches what is no pod, such as the brokers of Kafka.

@@ -1,10 +1,12 @@
 package kube
 
 import (
+	"encoding/base64"
 	"encoding/json"
 	"encoding/pem"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -14,6 +16,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/ringctl/ringctl/internal/support/security"
 )
 
 // openInside returns a cluster in the namespace traces, whose API server accepts only the token of its account.
@@ -125,5 +129,54 @@ func TestRecordOncePerPeriod(t *testing.T) {
 	}
 	if got := created.Load(); got != 2 {
 		t.Errorf("got %d events, want one for each of the 2 pods", got)
+	}
+}
+
+// A pod gets TLS on its gossip port if it mounts the cluster secret, and no other connection does.
+func TestTheClusterSecretIsFoundThroughThePods(t *testing.T) {
+	secret := []byte("the secret of this cluster")
+	conf, err := security.FromSecret(secret)
+	if err != nil {
+		t.Fatal(err)
+	}
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	node := httptest.NewUnstartedServer(nil)
+	node.Listener = security.OptionalTLS(l, conf)
+	node.Start()
+	defer node.Close()
+	_, port, _ := net.SplitHostPort(l.Addr().String())
+	for name, c := range map[string]struct {
+		volume, gossipPort string
+		ownTLS             bool
+		want               string
+	}{
+		"the gossip port":        {"cluster-secret", port, false, "*tls.Conn <nil>"},
+		"another port":           {"cluster-secret", "7946", false, "*net.TCPConn <nil>"},
+		"a pod without a secret": {"config", port, false, "*net.TCPConn <nil>"},
+		"a caller with its TLS":  {"cluster-secret", port, true, "*net.TCPConn <nil>"},
+	} {
+		cluster := openInside(t, func(w http.ResponseWriter, r *http.Request) {
+			if strings.HasSuffix(r.URL.Path, "/secrets/ours") {
+				fmt.Fprintf(w, `{"data": {"token": %q}}`, base64.StdEncoding.EncodeToString(secret))
+				return
+			}
+			fmt.Fprintf(w, `{"items": [{"status": {"phase": "Running", "podIP": "127.0.0.1"}, "spec": {
+				"containers": [{"ports": [{"name": "gossip", "containerPort": %s}]}],
+				"volumes": [{"name": %q, "secret": {"secretName": "ours"}}]}}]}`, c.gossipPort, c.volume)
+		})
+		if c.ownTLS {
+			cluster.UseOwnTLS()
+		}
+		if _, err := cluster.Seeds(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		conn, err := cluster.Dial(t.Context(), l.Addr().String())
+		if got := fmt.Sprintf("%T %v", conn, err); got != c.want {
+			t.Fatalf("%s: got %s, want %s", name, got, c.want)
+		}
+		conn.Close()
 	}
 }

@@ -50,6 +50,9 @@ func (c *Connection) Config(ctx context.Context) (client.Config, error) {
 	if cfg.TLS, err = c.loadTLS(ctx, cfg.Platform); err != nil {
 		return cfg, UsageError("%w", err)
 	}
+	if p, ok := cfg.Platform.(interface{ UseOwnTLS() }); ok && cfg.TLS != nil {
+		p.UseOwnTLS()
+	}
 	if cfg.Platform != nil && (len(cfg.Etcd) > 0 || cfg.Consul != "") {
 		cfg.Platform, cfg.Pods, cfg.Dial = nil, cfg.Platform, cfg.Platform.Dial
 	}
