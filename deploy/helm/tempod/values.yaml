@@ -51,8 +51,15 @@ per_tenant_overrides: {}
 tempod:
   structuredConfig: {}
 
-# TLS with certificates on both sides between pods, and for all clients. To enable or disable it, stop all pods first.
+# The pods of a cluster authenticate each other with a secret that Kubernetes generates, unless they have certificates.
 tls:
+  # A Secret with your own cluster secret under the key "token".
+  existingClusterSecret: ""
+  # Gives a running cluster its secret in three upgrades: accept, dial, and then require, which is the default.
+  mode: ""
+  # true accepts every host that reaches the pods as a node, without a secret. Use it if a service mesh protects them.
+  trustedNetwork: false
+  # TLS with certificates on both sides between pods, and for all clients. To enable or disable it, stop all pods first.
   enabled: false
   # A Secret with tls.crt, tls.key and ca.crt, for example from cert-manager. Empty: the chart creates one for ten years.
   existingSecret: ""

@@ -31,6 +31,9 @@ type Config struct {
 	// Mode introduces TLS to a running cluster: accept (also accept plain connections, and call nodes without TLS), then dial
 	// (call them with TLS), then require, the default.
 	Mode string `yaml:"mode"`
+	// TrustedNetwork lets a node without a secret or certificates listen beyond loopback. Every host that reaches its gRPC
+	// or gossip port can then read and write the spans of all tenants.
+	TrustedNetwork bool `yaml:"trusted_network"`
 
 	// Anonymous accepts nodes without a certificate.
 	Anonymous bool `yaml:"-"`

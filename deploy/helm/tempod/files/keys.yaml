@@ -1361,7 +1361,7 @@ keys:
   stream_over_http_enabled: any
   target: any
   tenants: {max_tenants: number, token_file: any}
-  tls: {ca_path: any, cert_path: any, cipher_suites: any, cluster_secret_file: any, key_path: any, min_version: any, mode: any, require_client_certificates: switch, server_name: any}
+  tls: {ca_path: any, cert_path: any, cipher_suites: any, cluster_secret_file: any, key_path: any, min_version: any, mode: any, require_client_certificates: switch, server_name: any, trusted_network: switch}
   usage_report:
     backoff: {max_period: any, max_retries: any, min_period: any}
     reporting_enabled: any

@@ -61,6 +61,7 @@
   {{- include "tempod.componentConfig" . -}}
   {{- include "tempod.overridesConfig" . -}}
   {{- $_ := mustMergeOverwrite $file $v.layers -}}
+  {{- include "tempod.secretConfig" . -}}
   {{- include "tempod.receiversConfig" . -}}
   {{- include "tempod.overridesFile" . -}}
   {{- include "tempod.checkVolumes" . -}}

@@ -152,6 +152,9 @@ spec:
             - {name: {{ $volume }}, mountPath: {{ $path }}}
             {{- end }}
             {{- end }}
+            {{- if $v.hasClusterSecret }}
+            - {name: cluster-secret, mountPath: /etc/tempod-cluster-secret, readOnly: true}
+            {{- end }}
             {{- with $s.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{- end }}
         {{- with $s.extraContainers }}{{ toYaml . | nindent 8 }}{{- end }}
       volumes:
@@ -161,6 +164,10 @@ spec:
         {{- if $root.Values.tls.enabled }}
         - name: tls
           secret: {secretName: {{ include "tempod.tlsSecretName" $root }}, defaultMode: 288}
+        {{- end }}
+        {{- if $v.hasClusterSecret }}
+        - name: cluster-secret # ringctl finds the secret by this name
+          secret: {secretName: {{ include "tempod.clusterSecretName" $root }}, defaultMode: 288, items: [{key: token, path: token}]}
         {{- end }}
         {{- if not $persistent }}
         - {name: data, emptyDir: {}}

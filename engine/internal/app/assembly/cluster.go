@@ -26,7 +26,7 @@ func (e *Engine) openShutdown(ctx context.Context) error {
 
 // readIdentity tells gossip which bucket this process has.
 func (e *Engine) readIdentity(ctx context.Context) error {
-	if c := e.cfg; c.Clustered() && rings.Gossips(c) && !c.Memberlist.ClusterLabelVerificationDisabled {
+	if c := e.cfg; c.Clustered() && config.Gossips(c) && !c.Memberlist.ClusterLabelVerificationDisabled {
 		c.Memberlist.Identity = e.storage.Identity(ctx)
 	}
 	return nil

@@ -166,6 +166,8 @@ func bindFlags(fs *flag.FlagSet, c *config.Config) {
 	fs.StringVar(&c.Storage.Trace.Local.Path, "storage.local-path", c.Storage.Trace.Local.Path, "`DIR` of the blocks when they are kept locally")
 	fs.BoolVar(&c.Storage.Trace.SharedWithTempo, "storage.shared-with-tempo", c.Storage.Trace.SharedWithTempo, "hide new blocks from a Tempo that uses the same bucket")
 	fs.StringVar(&c.HTTPPrefix, "http-api-prefix", c.HTTPPrefix, "`PREFIX` of the paths of the query API")
+	fs.BoolVar(&c.TLS.TrustedNetwork, "tls.trusted-network", c.TLS.TrustedNetwork,
+		"accept every host that reaches this node as a node of the cluster, without a secret or certificates")
 	fs.Var(&listFlag{values: &c.Memberlist.JoinMembers}, "memberlist.join", "join the cluster through `HOST:PORT` (dns+ and dnssrv+ too); may be given several times")
 	fs.Var(&listFlag{values: &c.Memberlist.BindAddr}, "memberlist.bind-addr", "`IP` of the gossip port")
 	fs.IntVar(&c.Memberlist.BindPort, "memberlist.bind-port", c.Memberlist.BindPort, "gossip `PORT`")
@@ -232,7 +234,7 @@ func printHelp(w io.Writer, fs *flag.FlagSet) {
 
   tempod                                 all in one process, data under ./tempod-data
   tempod --config.file tempod.yaml       run with a configuration file
-  tempod --target ingester --instance.zone a --memberlist.join 10.0.0.1:7946
+  tempod --config.file cluster.yaml --target ingester --instance.zone a
   tempod backup --to DIR [FLAG...]       back up the data of a running tempod
   tempod restore --from DIR [FLAG...]    restore a backup
   tempod certs DIR [HOST...]             create certificates for a test cluster

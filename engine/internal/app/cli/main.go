@@ -63,6 +63,10 @@ func Main(ctx context.Context, build assembly.BuildInfo, args []string, stdout, 
 		fmt.Fprintf(stderr, "tempod: the configuration has mistakes:\n%v\n", err)
 		return exitUsage
 	}
+	if err := config.CheckNodeAccess(&o.config); err != nil && step == nil && o.backup == nil {
+		fmt.Fprintf(stderr, "tempod: %v\n", err)
+		return exitUsage
+	}
 	log, level := newLogger(&o.config.Server, stderr)
 	if o.verify || step != nil || o.backup != nil {
 		log = slog.New(slog.DiscardHandler)

@@ -29,11 +29,14 @@ func (p *Ports) Unauthenticated(cluster *gossip.Cluster) map[string]string {
 	return ports
 }
 
-// WarnUnauthenticated logs the open ports.
+// WarnUnauthenticated logs the ports that stay open while tls.mode introduces a secret or certificates.
 func (p *Ports) WarnUnauthenticated(cluster *gossip.Cluster) {
+	if p.cfg.TLS.TrustedNetwork {
+		return
+	}
 	for name, addr := range p.Unauthenticated(cluster) {
 		p.log.Warn("this port accepts every host as a node of the cluster, which can read and write the spans "+
-			"of all tenants; configure tls.cluster_secret_file or certificates", "port", name, "addr", addr)
+			"of all tenants; finish the steps of tls.mode", "port", name, "addr", addr)
 	}
 }
 

@@ -42,6 +42,9 @@ type Ports struct {
 
 // Open binds the HTTP port, the gRPC port and the admin listener. Closing the process closes them.
 func Open(cfg *config.Config, env virtual.Environment, process *lifecycle.Process) (*Ports, error) {
+	if err := config.CheckNodeAccess(cfg); err != nil {
+		return nil, err
+	}
 	p := &Ports{cfg: cfg, env: env, log: process.Log}
 	if err := p.loadNodeTLS(); err != nil {
 		return nil, err

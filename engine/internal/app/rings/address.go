@@ -75,7 +75,7 @@ func ChooseHosts(
 		}
 	}
 	isBound := slices.ContainsFunc(cfg.Memberlist.BindAddr, func(a string) bool { return !isOpen(a) })
-	if inRings == "" || inGossip != "" || isBound || !cfg.Clustered() || !Gossips(cfg) {
+	if inRings == "" || inGossip != "" || isBound || !cfg.Clustered() || !config.Gossips(cfg) {
 		return inRings, inGossip
 	}
 	own := addrsOf("")

@@ -86,7 +86,7 @@ func Open(cfg *config.Config, grpcPort int, certs *security.Source, p *lifecycle
 		stores: map[string]kv.Store{}, instances: map[string]*membership.Watcher{},
 		partitions: map[string]*membership.PartitionWatcher{}}
 	host, advertised := ChooseHosts(cfg, machineAddrs, resolveHost, log)
-	if Gossips(cfg) {
+	if config.Gossips(cfg) {
 		mc := cfg.Memberlist
 		mc.AdvertiseAddr = advertised
 		if !cfg.Clustered() {
@@ -118,13 +118,6 @@ func Open(cfg *config.Config, grpcPort int, certs *security.Source, p *lifecycle
 	r.Addr = net.JoinHostPort(cmp.Or(host, config.Loopback()), strconv.Itoa(cmp.Or(port, grpcPort)))
 	p.OnClose(r.close)
 	return r, nil
-}
-
-// Gossips reports whether any ring is gossiped.
-func Gossips(c *config.Config) bool {
-	return slices.ContainsFunc(config.RingTable, func(s config.RingSpec) bool {
-		return slices.Contains(s.KVStore(c).Stores(), "memberlist")
-	})
 }
 
 // OnlyGossips reports whether all rings are in gossip alone. Each node in a ring has then been admitted by gossip.

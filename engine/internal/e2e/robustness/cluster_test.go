@@ -111,6 +111,7 @@ target: $target
 instance: {id: $name, zone: "$zone"}
 server: {http_listen_address: $ip, grpc_listen_address: $ip, admin_listen_address: ""}
 memberlist: {node_name: $name, bind_addr: [$ip], join_members: [$seeds]}
+tls: {trusted_network: true}
 ring_admin: {token_file: "$token"}
 distributor:
   write_path: $path
