@@ -46,8 +46,14 @@ type Network struct {
 	Now func() time.Time
 
 	logins map[string]*url.Userinfo // by scheme and host
-	passes sync.Map                 // of [ringapi.Node].Pass, by the HOST:PORT of the HTTP port
 }
+
+// passes has each [ringapi.Node].Pass by its [passKey]. All networks of the program share them, because a command may
+// read a snapshot with one client, and the metrics of its processes with another.
+var passes sync.Map
+
+// passKey identifies an HTTP port. Clusters behind different tunnels may use the same addresses.
+type passKey struct{ label, hostPort string }
 
 // NewHTTPClient returns a client that connects through a tunnel or, if that is nil, as the environment says.
 func NewHTTPClient(conf *tls.Config, timeout time.Duration,
@@ -93,7 +99,7 @@ func (n *Network) callNode(
 		return nil, Printable(err)
 	}
 	if report.Pass != "" && httpPort != 0 {
-		n.passes.Store(net.JoinHostPort(Host(addr), strconv.Itoa(httpPort)), report.Pass)
+		passes.Store(passKey{n.Label, net.JoinHostPort(Host(addr), strconv.Itoa(httpPort))}, report.Pass)
 	}
 	report.Pass = ""
 	return &report, nil
@@ -106,7 +112,7 @@ func (n *Network) Do(ctx context.Context, method, url string, header http.Header
 		return nil, err
 	}
 	maps.Copy(req.Header, header)
-	if pass, ok := n.passes.Load(req.URL.Host); ok {
+	if pass, ok := passes.Load(passKey{n.Label, req.URL.Host}); ok {
 		req.Header.Set(ringapi.PassHeader, pass.(string))
 	}
 	n.addLogin(req)

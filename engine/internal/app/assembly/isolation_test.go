@@ -158,7 +158,9 @@ func TestOperatorsStillSeeAllTenants(t *testing.T) {
 	if process.Report.Pass != "" {
 		t.Error("the pass is in a snapshot, which ringctl prints and saves")
 	}
-	tenants, err := c.Generators(t.Context(), []string{process.URL})
+	another, err := client.New(c.Config())
+	must(t, err)
+	tenants, err := another.Generators(t.Context(), []string{process.URL})
 	must(t, err)
 	if len(tenants) != 1 || tenants[0].Tenant != "payroll" {
 		t.Errorf("got the tenants %+v, want payroll", tenants)
