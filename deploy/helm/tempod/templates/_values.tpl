@@ -123,8 +123,17 @@ querier and backend worker have are taken for its credentials, and given to the 
   {{- $v := .v -}}
   {{- $path := dig "local" "path" "/var/tempo/traces" $v.storage.trace -}}
   {{- $mounts := concat (dig "defaults" "extraVolumeMounts" list $v) (dig "extraVolumeMounts" list $v.querier) -}}
+  {{- $volumes := concat (dig "defaults" "extraVolumes" list $v) (dig "extraVolumes" list $v.querier) -}}
+  {{- range $volume := $volumes -}}
+    {{- if or (hasKey $volume "emptyDir") (hasKey $volume "ephemeral") -}}
+      {{- /* Each pod has such a volume for itself. */ -}}
+      {{- range $mounts -}}
+        {{- if eq .name $volume.name }}{{ $mounts = without $mounts . }}{{ end -}}
+      {{- end -}}
+    {{- end -}}
+  {{- end -}}
   {{- $mounted := and (hasKey $v.storage.trace "local") (include "tempod.isMounted" (dict "path" $path "mounts" $mounts)) -}}
-  {{- $shared := or (ne $v.storage.trace.backend "local") $mounted (not (hasPrefix "/var/tempo/" (print $path "/"))) -}}
+  {{- $shared := or (ne $v.storage.trace.backend "local") $mounted -}}
   {{- $advice := "a cluster needs storage that all pods share: set storage.trace.backend to s3, gcs or azure, or storage.trace.local.path to a shared volume" -}}
   {{- $cluster := false -}}
   {{- range include "tempod.components" . | splitList " " -}}
