@@ -40,7 +40,7 @@ type tempod struct{}
 func (tempod) name() string { return "tempod" }
 
 func (tempod) start(ctx context.Context, c config, s *server, store *slowStore) error {
-	const own = "distributor: {max_attribute_bytes: 0}\ningester: {flush_all_on_shutdown: true}\n"
+	const own = "distributor: {max_attribute_bytes: 0}\n"
 	settings, cacheBytes := unlimited, 0
 	if c.alike { // a small load ends before the first merge, and does not fill the usual cache
 		settings, cacheBytes = unlimited+"    compaction: {compaction_disabled: true}\n", 64<<20

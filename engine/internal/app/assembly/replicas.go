@@ -158,6 +158,7 @@ func (e *Engine) newReplica(
 ) *replica.Replica {
 	rc.ID, rc.Now, rc.Threads = e.cfg.Instance.ID, time.Now, e.memory.shares.Threads
 	rc.BlocksAfter, rc.FlushOnShutdown = horizon.InBlocks(e.cfg, c), c.FlushOnShutdown
+	rc.FlushTimeout = e.shutdown.UploadTimeout()
 	rc.Admit, rc.Overrides = e.tenants.admit, e.limits.ForReplica(rc.Role)
 	blocks := e.storage.Blocks(e.replicas)
 	return replica.New(rc, store, blocks, e.peers, e.log.With("component", name), e.componentMetrics(name))

@@ -81,6 +81,9 @@ func (e *Engine) openBuilder() error {
 		},
 		Concurrency: e.cfg.Builder.Concurrency, NoteDeleted: e.register.NoteDeleted,
 	}, e.spans, log, e.life.Metrics)
+	if e.cfg.LiveStore.Recent.FlushOnShutdown {
+		e.shutdown.AddBuilder(e.builder)
+	}
 	e.life.Add(config.TargetBuilder, e.builder.Run)
 	return nil
 }

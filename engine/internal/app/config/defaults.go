@@ -141,7 +141,7 @@ func defaultLifecycler() LifecyclerConfig {
 
 func defaultRecent() RecentConfig {
 	return RecentConfig{TraceIdle: 5 * time.Second, MaxBlockAge: 5 * time.Minute, MaxBlockSpans: 1 << 17, KeepBlocks: 15 * time.Minute,
-		MaxTenantBytes: 512 << 20, MaxNodeBytes: 1 << 30}
+		MaxTenantBytes: 512 << 20, MaxNodeBytes: 1 << 30, FlushOnShutdown: true}
 }
 
 // DefaultAdminAddress is the address of the admin listener. If another tempod on the same machine uses it, a free port

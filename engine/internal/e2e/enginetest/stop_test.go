@@ -24,31 +24,53 @@ func blocks(t *testing.T, dir string) int {
 }
 
 // TestShutdownUploadsEverything shuts a single process down. A process without its
-// log must find all spans in the bucket.
+// log, and without Kafka, must find all spans in the bucket.
 func TestShutdownUploadsEverything(t *testing.T) {
 	t.Parallel()
+	for _, path := range []string{"replicated", "partitions", "kafka"} {
+		t.Run(path, func(t *testing.T) {
+			t.Parallel()
+			dir, yaml := t.TempDir(), calm+"distributor: {write_path: "+path+"}\n"
+			if path == "kafka" {
+				yaml += strings.Replace(kafka(t), "section_duration: 1s", "section_duration: 50s", 1)
+			}
+			n := single(t, dir, yaml)
+			n.launch()
+			n.ready()
+			tr := newTraffic(t, func() string { return n.addr("otlp-http") }, "", "stop")
+			rng := rand.New(rand.NewPCG(9, 10))
+			for range 20 {
+				must(t, tr.send(t.Context(), rng, 3, 5))
+			}
+			if code := n.stop(); code != 0 {
+				t.Errorf("exit code %d:\n%s", code, n.logText())
+			}
+			if have := blocks(t, filepath.Join(dir, "blocks")); have == 0 {
+				t.Error("the bucket has no block after the stop")
+			}
+			must(t, os.RemoveAll(filepath.Join(dir, "wal")))
+			n = single(t, dir, calm)
+			n.launch()
+			n.ready()
+			tr.check(n.http)
+		})
+	}
+}
+
+// TestShutdownWithoutUpload keeps the spans in the log, because the configuration says so.
+func TestShutdownWithoutUpload(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
-	n := single(t, dir, "ingester: {max_block_duration: 1h, flush_all_on_shutdown: true}")
+	n := single(t, dir, "ingester: {max_block_duration: 1h, flush_all_on_shutdown: false}")
 	n.launch()
 	n.ready()
-	tr := newTraffic(t, func() string { return n.addr("otlp-http") }, "", "stop")
-	rng := rand.New(rand.NewPCG(9, 10))
-	for range 20 {
-		if err := tr.send(t.Context(), rng, 3, 5); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if have := blocks(t, filepath.Join(dir, "blocks")); have != 0 {
-		t.Fatalf("%d blocks before the stop", have)
-	}
+	tr := newTraffic(t, func() string { return n.addr("otlp-http") }, "", "kept")
+	must(t, tr.send(t.Context(), rand.New(rand.NewPCG(9, 10)), 3, 5))
 	if code := n.stop(); code != 0 {
 		t.Errorf("exit code %d:\n%s", code, n.logText())
 	}
-	if have := blocks(t, filepath.Join(dir, "blocks")); have != 1 {
-		t.Errorf("%d blocks after the stop, want 1", have)
-	}
-	if err := os.RemoveAll(filepath.Join(dir, "wal")); err != nil {
-		t.Fatal(err)
+	if have := blocks(t, filepath.Join(dir, "blocks")); have != 0 {
+		t.Errorf("%d blocks after the stop, want none", have)
 	}
 	n.launch()
 	n.ready()
@@ -185,7 +207,7 @@ func TestMetricNames(t *testing.T) {
 func TestShutdownWithoutBucket(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	n := single(t, dir, "ingester: {max_block_duration: 1h, flush_all_on_shutdown: true}")
+	n := single(t, dir, calm)
 	n.launch()
 	n.ready()
 	tr := newTraffic(t, func() string { return n.addr("otlp-http") }, "", "bucket")

@@ -59,8 +59,9 @@ type Config struct {
 	// BlocksAfter bounds the time after which a span is in a block that every querier
 	// reads.
 	BlocksAfter     time.Duration
-	FlushOnShutdown bool // upload all spans before Run returns
-	Threads         int  // goroutines that evaluate a request
+	FlushOnShutdown bool          // upload all spans before Run returns
+	FlushTimeout    time.Duration // bounds that upload
+	Threads         int           // goroutines that evaluate a request
 	Now             func() time.Time
 	Follower        Follower      // nil without a span log
 	View            func() uint64 // identifies the ring that queriers use to find the replicas, see [query.Request]

@@ -29,6 +29,7 @@ package replica
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"sync"
 	"sync/atomic"
@@ -209,8 +210,19 @@ func (r *Replica) Run(ctx context.Context) error {
 	err := r.store.Run(ctx)
 	wg.Wait()
 	if r.cfg.FlushOnShutdown || r.FlushRequested() {
-		err = errors.Join(err, r.store.Flush(context.WithoutCancel(ctx)))
+		err = errors.Join(err, r.flushAtEnd(context.WithoutCancel(ctx)))
 	}
 	r.saveProgress()
 	return errors.Join(err, r.store.Close())
+}
+
+// flushAtEnd uploads all spans. Those that it does not reach stay on the disk, and the next process uploads them.
+func (r *Replica) flushAtEnd(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, r.cfg.FlushTimeout)
+	defer cancel()
+	if err := r.store.Flush(ctx); err != nil {
+		return fmt.Errorf("some spans are not in the bucket; keep storage.trace.wal.path, "+
+			"and start tempod on it again to upload them: %w", err)
+	}
+	return nil
 }

@@ -70,7 +70,8 @@ type Builder struct {
 	due  map[int32]time.Time // when the first section that is not in blocks can be read to its end
 	next map[int32]time.Time // when that section began
 
-	oldest atomic.Pointer[time.Time] // see Backlog
+	oldest    atomic.Pointer[time.Time] // see Backlog
+	finishing atomic.Bool               // see Finish
 }
 
 type metrics struct {
@@ -220,7 +221,7 @@ func (b *Builder) build(ctx context.Context, partition int32, s spanlog.Partitio
 	}
 	for progress, lost := s.Built, s.Lost(); b.cfg.Owns(partition); lost = 0 {
 		b.reads(first.Section)
-		if wait := untilDue(first.Section); wait > 0 && wait <= shortWait && !first.Closes {
+		if wait := untilDue(first.Section); wait > 0 && wait <= shortWait && !first.Closes && !b.finishing.Load() {
 			return time.Now().Add(wait), nil
 		}
 		next, end, err := b.buildSection(ctx, r, first, s.End)

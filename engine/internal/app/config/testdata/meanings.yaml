@@ -100,7 +100,7 @@ config.LifecyclerConfig:
   min_ready_duration: Time that an ingester must be ACTIVE before it is ready.
   unregister_on_shutdown: Remove the ingester from the ring when it shuts down.
 config.RecentConfig:
-  flush_all_on_shutdown: Upload all recent data at shutdown; otherwise it stays in the write-ahead log.
+  flush_all_on_shutdown: Upload all recent data at shutdown. With false, it stays in the write-ahead log or in Kafka.
   max_block_duration: The head block, which collects a tenant's new spans, is cut after this time.
   max_block_spans: The head block is cut when it has this many spans.
   max_bytes_per_tenant: Memory limit for the spans of one tenant that are not in a block yet.
