@@ -17,7 +17,8 @@ import (
 
 // TestValues runs scripts of `render PATH…`, followed by values that are added to testdata/base.yaml.
 // The output is the error of the chart, or its notices and the value at each path. A path starts with an
-// object such as Deployment/querier, with config for the settings as tempod reads them, or with tenants.
+// object such as Deployment/querier, with file for the configuration file, with config for the settings as tempod
+// reads them, or with tenants.
 func TestValues(t *testing.T) {
 	if os.Getenv("RINGCTL_TEST_HELM") == "" {
 		t.Skip("set RINGCTL_TEST_HELM=1; needs helm")
@@ -62,6 +63,7 @@ func readRelease(t *testing.T, manifests string) tree {
 	if err != nil {
 		t.Errorf("%v in\n%s", err, files["tempod.yaml"])
 	}
+	all["file"] = parse(files["tempod.yaml"].(string))
 	tenants, _ := files["overrides.yaml"].(string)
 	all["config"], all["tenants"] = parse(settings), parse(tenants)["overrides"]
 	return all

@@ -84,10 +84,12 @@ distributor:
 # The replicated write path (default). Runs if distributor.config.write_path is replicated, or if `replicas` or `enabled` is set.
 ingester:
   persistence: {enabled: true, size: 10Gi, storageClass: null}
-  # Puts the copies of each span into different zones; needs three. Without `zones`, pods use the zone of their node (Kubernetes 1.35).
+  # By default, the copies of each span go to different zones while the ingesters are in enough zones; `enabled: false` ends that.
+  # `enabled: true` also makes the pods spread over the zones; needs three.
+  # Without `zones`, pods use the zone of their node (Kubernetes 1.35).
   # With `zones`, each has its own StatefulSet and an equal share of `replicas`:
   #   zones: [{name: zone-a, nodeSelector: {topology.kubernetes.io/zone: eu-1a}}, …]
-  zoneAwareReplication: {enabled: false, zones: []}
+  zoneAwareReplication: {enabled: null, zones: []}
   resources:
     requests: {cpu: 50m, memory: 256Mi}
     limits: {memory: 2Gi}

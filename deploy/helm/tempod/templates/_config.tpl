@@ -14,18 +14,24 @@
     {{- include "tempod.notice" (list $v "in config, memberlist, caches and the HTTP port have no effect") -}}
   {{- end -}}
   {{- $all := dict -}}
+  {{- $_ := set $v "fileRetentions" dict -}}
   {{- range $i, $layer := list $text ($v.singleFile | default dict) (dig "tempod" "structuredConfig" dict $v)
       (dig "tempo" "structuredConfig" dict $v) -}}
-    {{- /* One name for the retention, so that a later layer wins whichever name it uses. */ -}}
-    {{- $compaction := mustMergeOverwrite dict (dig "compactor" "compaction" dict .)
-        (dig "backend_scheduler" "provider" "compaction" "compaction" dict .) (dig "backend_worker" "compaction" dict .) -}}
+    {{- $sections := dict "compactor" (dig "compactor" "compaction" dict .) "backendWorker" (dig "backend_worker" "compaction" dict .)
+        "backendScheduler" (dig "backend_scheduler" "provider" "compaction" "compaction" dict .) -}}
+    {{- $copies := and (eq $i 0) (contains ".compaction.block_retention }}" (toString $v.config)) -}}
+    {{- range $name, $section := $sections -}}
+      {{- /* A template that copies the value of one component does not replace that of another. */ -}}
+      {{- if not (and $copies (hasKey (dig $name "config" "compaction" dict $v) "block_retention")) -}}
+        {{- include "tempod.noteRetention" (list $v.fileRetentions $name $section) -}}
+      {{- else if ne (toString $section.block_retention) (dig $name "config" "compaction" "block_retention" "" $v | toString) -}}
+        {{- include "tempod.noteRetention" (list $v.fileRetentions (print $name " in config") $section) -}}
+      {{- end -}}
+    {{- end -}}
+    {{- $compaction := mustMergeOverwrite dict $sections.compactor $sections.backendScheduler $sections.backendWorker -}}
     {{- $_ := unset (dig "compactor" dict .) "compaction" -}}
     {{- $_ := unset (dig "backend_scheduler" "provider" "compaction" dict .) "compaction" -}}
-    {{- if and (eq $i 0) (contains ".compaction.block_retention }}" (toString $v.config)) -}}
-      {{- /* The template copies one of the values, among which tempod.mergeWorker decides. */ -}}
-      {{- $_ := unset $compaction "block_retention" -}}
-    {{- end -}}
-    {{- include "tempod.nestRetention" (dig "overrides" dict .) -}}
+    {{- include "tempod.nestRetention" (dict "v" $v "block" (dig "overrides" dict .)) -}}
     {{- $all = mustMergeOverwrite $all (deepCopy .) (dict "backend_worker" (dict "compaction" $compaction)) -}}
   {{- end -}}
   {{- $_ := set $v "layers" $all -}}
@@ -33,14 +39,6 @@
     {{- if include "tempod.isSet" $value }}{{ include "tempod.notice" (list $v (printf "storage.trace.%s has no effect" $key)) }}{{ end -}}
   {{- end -}}
   {{- $_ := mustMergeOverwrite $v.storage.trace (deepCopy (dig "storage" "trace" dict $all)) -}}
-{{- end -}}
-
-{{/* Moves the flat block_retention of an overrides block to its current place. */}}
-{{- define "tempod.nestRetention" -}}
-  {{- if hasKey . "block_retention" -}}
-    {{- $_ := mustMergeOverwrite . (dict "defaults" (dict "compaction" (pick . "block_retention"))) -}}
-    {{- $_ := unset . "block_retention" -}}
-  {{- end -}}
 {{- end -}}
 
 {{- define "tempod.buildConfig" -}}
@@ -61,6 +59,7 @@
   {{- include "tempod.componentConfig" . -}}
   {{- include "tempod.overridesConfig" . -}}
   {{- $_ := mustMergeOverwrite $file $v.layers -}}
+  {{- include "tempod.chooseRetention" . -}}
   {{- include "tempod.secretConfig" . -}}
   {{- include "tempod.receiversConfig" . -}}
   {{- include "tempod.overridesFile" . -}}
@@ -83,8 +82,10 @@
   {{- $v := .v -}}
   {{- $release := .root.Release -}}
   {{- $seed := printf "dns+%s-gossip-ring.%s.svc.%s:7946" (include "tempod.fullname" .root) $release.Namespace $v.global.clusterDomain -}}
-  {{- $ring := dict "replication_factor" (dig "config" "replication_factor" 3 $v.ingester | default 3 | int)
-      "zone_awareness_enabled" (dig "zoneAwareReplication" "enabled" false $v.ingester) -}}
+  {{- $ring := dict "replication_factor" (dig "config" "replication_factor" 3 $v.ingester | default 3 | int) -}}
+  {{- $zoneAware := dig "zoneAwareReplication" "enabled" "" $v.ingester -}}
+  {{- /* Without the key, tempod uses zones while there are enough. */ -}}
+  {{- if kindIs "bool" $zoneAware }}{{ $_ := set $ring "zone_awareness_enabled" $zoneAware }}{{ end -}}
   {{- $_ := set $v.file "memberlist" (dict "cluster_label" (print $release.Name "." $release.Namespace) "join_members" (list $seed)) -}}
   {{- $_ := set $v.file "ingester" (dict "flush_all_on_shutdown" true "lifecycler" (dict "unregister_on_shutdown" true "ring" $ring)) -}}
   {{- $_ := set $v.file "live_store" (dict "flush_all_on_shutdown" true "remove_owner_on_shutdown" true
@@ -120,7 +121,10 @@
     {{- with $given.Error }}{{ fail (print "overrides is no YAML: " .) }}{{ end -}}
   {{- end -}}
   {{- $block := $v.global_overrides | default dict -}}
-  {{- include "tempod.nestRetention" $block -}}
+  {{- include "tempod.nestRetention" (dict "v" $v "block" $block) -}}
+  {{- $retentions := dict -}}
+  {{- include "tempod.noteRetention" (list $retentions "global_overrides" (dig "defaults" "compaction" dict $block)) -}}
+  {{- $_ := unset (dig "defaults" "compaction" dict $block) "block_retention" -}}
   {{- $tenants := $given.overrides | default dict -}}
   {{- range $key, $value := omit $given "overrides" -}}
     {{- if has $key (list "ingestion" "read" "compaction" "global" "metrics_generator" "storage" "cost_attribution") -}}
@@ -131,7 +135,8 @@
       {{- $_ := set $tenants $key $value -}}
     {{- end -}}
   {{- end -}}
-  {{- include "tempod.nestRetention" $block -}}
+  {{- include "tempod.nestRetention" (dict "v" $v "block" $block "places" $retentions) -}}
+  {{- include "tempod.alignTenantRetentions" (dict "v" $v "tenants" $tenants) -}}
   {{- $_ := set $v.file "overrides" $block -}}
   {{- $_ := set $v "per_tenant_overrides" (mustMergeOverwrite $tenants ($v.per_tenant_overrides | default dict)) -}}
 {{- end -}}

@@ -54,7 +54,10 @@ distributor ingester liveStore querier queryFrontend backendWorker blockBuilder 
   {{- end -}}
 {{- end -}}
 
-{{/* Makes one component of compactor, backendScheduler and backendWorker. The one that runs in Tempo wins. */}}
+{{/*
+Makes one component of compactor, backendScheduler and backendWorker. The one that runs in Tempo wins, except
+for the retention, which is left to tempod.chooseRetention.
+*/}}
 {{- define "tempod.mergeWorker" -}}
   {{- $v := .v -}}
   {{- $scheduled := dig "backendScheduler" "enabled" "" $v | toString -}}
@@ -64,19 +67,10 @@ distributor ingester liveStore querier queryFrontend backendWorker blockBuilder 
   {{- $order := list "compactor" "backendScheduler" "backendWorker" -}}
   {{- if eq $scheduled "false" }}{{ $order = list "backendScheduler" "backendWorker" "compactor" }}{{ end -}}
   {{- $worker := deepCopy $v.backendWorker -}}
-  {{- $retentions := dict -}}
+  {{- $_ := set $v "componentRetentions" dict -}}
   {{- range $name := $order -}}
     {{- $worker = mustMergeOverwrite $worker (deepCopy (get $sources $name)) -}}
-    {{- with dig $name "config" "compaction" "block_retention" "" $sources }}{{ $_ := set $retentions $name . }}{{ end -}}
-  {{- end -}}
-  {{- if gt (values $retentions | uniq | len) 1 -}}
-    {{- /* 48h is the default of tempo-distributed; any other value was chosen. */ -}}
-    {{- if not (has ($retentions.backendWorker | default "48h") (list "48h" $worker.config.compaction.block_retention)) -}}
-      {{- fail "compactor and backendWorker differ in block_retention: give both the same" -}}
-    {{- else if not (or $scheduled $retentions.backendWorker) -}}
-      {{- fail "compactor and backendScheduler differ in block_retention: set backendWorker.config.compaction.block_retention" -}}
-    {{- end -}}
-    {{- include "tempod.notice" (list $v (printf "of block_retention %s, %v wins" (toJson $retentions) $worker.config.compaction.block_retention)) -}}
+    {{- include "tempod.noteRetention" (list $v.componentRetentions $name (dig $name "config" "compaction" dict $sources)) -}}
   {{- end -}}
   {{- if eq (toString $v.backendWorker.replicas) "0" -}}
     {{- $_ := set (unset $worker "autoscaling") "replicas" 0 -}}
