@@ -327,7 +327,8 @@ func TestHTTPResponseAfterSlowPush(t *testing.T) {
 			l <- theirs
 			done := make(chan error)
 			go func() { done <- srv.Serve(l) }()
-			go io.WriteString(ours, "POST /v1/traces HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/x-protobuf\r\nContent-Length: 0\r\nConnection: close\r\n\r\n") //nolint:errcheck // the response shows it
+			go io.WriteString(ours,
+				"POST /v1/traces HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/x-protobuf\r\nContent-Length: 0\r\nConnection: close\r\n\r\n") //nolint:errcheck // the response shows it
 			resp, readErr := http.ReadResponse(bufio.NewReader(ours), nil)
 			want := http.StatusOK
 			if err != nil {
