@@ -10,8 +10,8 @@ import (
 // Nodes also call each other outside gossip, at the addresses in the rings. Such an address can belong to a node of
 // another cluster by now, so these calls name the cluster, and the receiver applies the rules of gossip to the name.
 
-// maxNamedMarks bounds the marks in the name of a cluster. Where each node has a directory of its own, the receiver may
-// not have heard of a new node yet, but it knows the members that the new node has found.
+// maxNamedMarks bounds the marks in the name of a cluster. The receiver may not have read the ID of a new node yet,
+// but it knows the members that the new node has found.
 const maxNamedMarks = 4
 
 // NameInCalls returns the text by which [Cluster.AdmitCall] recognizes a node of this cluster.

@@ -25,7 +25,7 @@ func TestCallsOfOtherClustersAreRefused(t *testing.T) {
 		"another bucket":                     {node("a", "x", "y"), node("a", "z", "w"), false},
 		"a caller without a bucket":          {node("a", ""), node("a", "x"), true},
 		"a receiver without a bucket":        {node("a", "x"), node("a", ""), true},
-		"a new node with a directory":        {node("a", "new", "p", "q", "r", "s"), node("a", "x", "q"), true},
+		"a new node with a new ID":           {node("a", "new", "p", "q", "r", "s"), node("a", "x", "q"), true},
 		"a label that is still accepted":     {node("a b", "x"), relabelled, true},
 		"a receiver that verifies no labels": {node("a", "x"), lenient, true},
 	} {

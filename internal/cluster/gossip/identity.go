@@ -19,7 +19,7 @@ type Identity struct {
 	// storage at the same moment, and Reread finds those that were added since. Each has at most 32 letters or digits.
 	IDs    []string
 	Reread func(context.Context) ([]string, error)
-	// Shared says that all nodes must have the same storage. Otherwise each may have a directory of its own.
+	// Shared tells object storage from a directory. The two are never the same storage, even if one has the other's IDs.
 	Shared bool
 }
 
@@ -47,11 +47,9 @@ type kin struct {
 	Identity
 	own string
 
-	mu       sync.Mutex
-	marks    map[string]bool
-	named    []string // the first of them that were published, see [Cluster.NameInCalls]
-	shared   bool     // one of the marks is of shared storage
-	metOther bool     // another node with a mark has been a member
+	mu    sync.Mutex
+	marks map[string]bool
+	named []string // the first of them that were published, see [Cluster.NameInCalls]
 
 	reread chan time.Time // holds when Reread last began; empty while a call runs or waits
 }
@@ -88,7 +86,6 @@ func (k *kin) addIDs(ids []string) {
 	for _, id := range ids {
 		k.marks[k.markOf(id)] = true
 	}
-	k.shared = k.shared || k.Shared
 }
 
 // addMember learns the mark of another node of the cluster.
@@ -101,11 +98,8 @@ func (k *kin) addMember(mark string) {
 	if len(k.named) < maxNamedMarks && !slices.Contains(k.named, mark) {
 		k.named = append(k.named, mark)
 	}
-	k.marks[mark], k.metOther = true, true
-	k.shared = k.shared || isShared(mark)
+	k.marks[mark] = true
 }
-
-func isShared(mark string) bool { return strings.HasPrefix(mark, sharedMark) }
 
 // rereadPeriod limits the requests to the storage that the messages of another cluster cause.
 const rereadPeriod = time.Second
@@ -177,25 +171,14 @@ func marksOf(nodes []wire.Node) (marks []string) {
 
 // admitExchange returns an error if a request on a stream is an exchange of state with another cluster.
 //
-// Two different shared storages are never one cluster. But directories may differ within a cluster, so for these the
-// operator's word counts. A node that is alone may join, because its join_members name this one. A group may join if
-// the join_members of this node name one of its nodes too.
+// Two different storages are never one cluster, because no node would find the blocks of the other.
 func (c *Cluster) admitExchange(ctx context.Context, request []byte) error {
 	if c.kin == nil {
 		return nil
 	}
-	nodes, joins := wire.ExchangedNodes(request)
+	nodes := wire.ExchangedNodes(request)
 	marks, received := marksOf(nodes), time.Now()
-	if len(marks) == 0 || c.kin.knows(ctx, marks...) {
-		return nil
-	}
-	c.kin.mu.Lock()
-	bothShared := c.kin.shared && slices.ContainsFunc(marks, isShared)
-	c.kin.mu.Unlock()
-	if joins && !bothShared && (len(nodes) == 1 || c.hasSeedAmong(ctx, nodes)) {
-		return nil
-	}
-	if c.kin.knowsSince(ctx, received, marks) {
+	if len(marks) == 0 || c.kin.knows(ctx, marks...) || c.kin.knowsSince(ctx, received, marks) {
 		return nil
 	}
 	c.log.Warn("gossip: refused a node of another cluster, which has the same label and another bucket",
@@ -203,28 +186,21 @@ func (c *Cluster) admitExchange(ctx context.Context, request []byte) error {
 	return errOtherCluster
 }
 
-const otherClusterHint = "if the bucket has moved, copy the objects below ~cluster/ from the old one"
+const otherClusterHint = "give all nodes the same bucket in storage.trace, which with the backend local is one " +
+	"shared directory; if the bucket has moved, copy the objects below ~cluster/ from the old one"
 
-func (c *Cluster) hasSeedAmong(ctx context.Context, nodes []wire.Node) bool {
-	seeds, _ := c.seeds(ctx, c.cfg.JoinMembers)
-	return slices.ContainsFunc(nodes, func(n wire.Node) bool {
-		return n.State == wire.NodeAlive &&
-			slices.Contains(seeds, n.Addr)
-	})
-}
-
-// maxStrangers bounds the responses that kinFirst waits for: where each node has a directory of its own, none is known.
-const maxStrangers = 8
+// maxUnmarked bounds the responses that kinFirst waits for: in a cluster of another product, no node has a mark.
+const maxUnmarked = 8
 
 // kinFirst returns the seeds to contact, in order.
 //
-// Another cluster may accept a node that is alone. So that node looks for its own cluster before it contacts any other
-// seed, and is no longer alone then. If it has had members before, it waits for them rather than join strangers.
+// A node that is alone looks for its own cluster before it contacts a seed without a mark, which may belong to any
+// cluster. It never contacts a seed with another storage.
 func (c *Cluster) kinFirst(ctx context.Context, seeds []string) (ordered []string, last error) {
 	if c.kin == nil || c.roster.count() > 1 {
 		return seeds, nil
 	}
-	var unmarked, strangers []string
+	var unmarked []string
 	for i, addr := range seeds {
 		view, err := c.dialer().Pull(ctx, addr)
 		if err != nil {
@@ -234,20 +210,14 @@ func (c *Cluster) kinFirst(ctx context.Context, seeds []string) (ordered []strin
 		switch marks := marksOf(view.Nodes); {
 		case len(marks) == 0:
 			unmarked = append(unmarked, addr)
-		case c.kin.knows(ctx, marks...):
+		case c.kin.has(marks) || c.kin.knowsSince(ctx, time.Now(), marks):
 			return slices.Concat(seeds[i:i+1], unmarked, seeds[i+1:]), nil
 		default:
-			strangers = append(strangers, addr)
 			last = fmt.Errorf("%s: %w; %s", addr, errOtherCluster, otherClusterHint)
 		}
-		if len(unmarked)+len(strangers) == maxStrangers {
+		if len(unmarked) == maxUnmarked {
 			break
 		}
 	}
-	c.kin.mu.Lock()
-	defer c.kin.mu.Unlock()
-	if c.kin.metOther {
-		return unmarked, last
-	}
-	return append(unmarked, strangers...), last
+	return unmarked, last
 }

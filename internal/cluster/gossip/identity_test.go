@@ -34,20 +34,20 @@ var identityCases = map[string]struct {
 		[]string{"a 1 X 1", "b 2 X 1", "p 3 Y 1 2"},
 		"a:ab b:ab p:p"},
 	"each node has a directory of its own": {
-		[]string{"a 1 x 1", "b 2 y 1", "c 3 z 2", "wait", "kill a", "d 1 w 2"},
-		"b:abcd c:abcd d:abcd"},
-	"a node without the bucket joins, and is the seed of others": {
-		[]string{"a 1 x 1", "b 2 X 1", "c 3 X 1", "p 4 Y 1"},
-		"a:abc b:abc c:abc p:p"},
+		[]string{"a 1 x 1", "b 2 y 1", "c 3 z 2"},
+		"a:a b:b c:c"},
+	"a node with a directory names a cluster with a bucket as its seed": {
+		[]string{"a 1 X 1", "b 2 X 1", "p 3 y 1 2"},
+		"a:ab b:ab p:p"},
 	"nodes without a mark join in both directions": {
 		[]string{"a 1 - 1", "b 2 X 1", "c 3 - 2", "d 4 X 3"},
 		"a:abcd b:abcd c:abcd d:abcd"},
 	"nodes have found a new bucket at the same moment": {
 		[]string{"a 1 X1 1", "b 2 X2 1", "c 3 X3 2"},
 		"a:abc b:abc c:abc"},
-	"groups with directories of their own name each other": {
-		[]string{"a 1 x 1 4", "b 2 y 1", "c 3 z 3", "d 4 w 3 5", "wait", "e 5 v 2"},
-		"a:abcde b:abcde c:abcde d:abcde e:abcde"},
+	"nodes have found a new shared directory at the same moment": {
+		[]string{"a 1 x1 1", "b 2 x2 1", "c 3 x3 2"},
+		"a:abc b:abc c:abc"},
 }
 
 func TestIdentity(t *testing.T) {

@@ -43,7 +43,7 @@ func (c *Cluster) trySeed(ctx context.Context, addr string) (accepts bool, refus
 		return false, nil
 	}
 	marks := marksOf(view.Nodes)
-	if c.kin != nil && c.kin.Shared && slices.ContainsFunc(marks, isShared) && !c.kin.knowsSince(ctx, time.Now(), marks) {
+	if c.kin != nil && len(marks) > 0 && !c.kin.knowsSince(ctx, time.Now(), marks) {
 		return false, fmt.Errorf("%s: %w; %s", addr, errOtherCluster, otherClusterHint)
 	}
 	return true, nil

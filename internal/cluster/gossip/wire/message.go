@@ -159,19 +159,16 @@ func ReadPushPull(r io.Reader, maxState int, memory []byte) (nodes []Node, state
 	return nodes, state, nil
 }
 
-// ExchangedNodes returns the nodes in a request that [Envelope.ReadRequest] has read, and whether the sender joins. It
-// returns none if the request is no push/pull, and stops at damage, which memberlist refuses too.
-func ExchangedNodes(request []byte) (nodes []Node, joins bool) {
+// ExchangedNodes returns the nodes in a request that [Envelope.ReadRequest] has read. It returns none if the request is
+// no push/pull, and stops at damage, which memberlist refuses too.
+func ExchangedNodes(request []byte) (nodes []Node) {
 	if len(request) == 0 || request[0] != MsgPushPull {
-		return nil, false
+		return nil
 	}
 	r, count := bytes.NewReader(request[1:]), 0
 	err := (&mpReader{r: r, left: maxHeader}).fields(func(name string, v any) {
-		switch name {
-		case "Nodes":
+		if name == "Nodes" {
 			count = mpInt(v)
-		case "Join":
-			joins = v == true
 		}
 	})
 	for err == nil && len(nodes) < count {
@@ -180,7 +177,7 @@ func ExchangedNodes(request []byte) (nodes []Node, joins bool) {
 			nodes = append(nodes, n)
 		}
 	}
-	return nodes, joins
+	return nodes
 }
 
 func readNode(r io.Reader) (Node, error) {
