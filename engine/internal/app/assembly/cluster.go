@@ -110,7 +110,7 @@ func (e *Engine) openRegister() error {
 		rc.Built = e.builtAt
 	}
 	e.register = register.Open(rc, e.log.With("part", "register"))
-	e.life.Add("records of replicas", e.register.Run)
+	e.life.Add("records of replicas", e.tenants.occupancy.After(e.register.Run))
 	return nil
 }
 

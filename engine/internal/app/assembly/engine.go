@@ -96,6 +96,7 @@ func Open(ctx context.Context, cfg config.Config, log *slog.Logger, p Process) (
 		func() error { return e.openStorage(ctx) },
 		func() error { return e.readIdentity(ctx) },
 		e.openCluster,
+		e.openOccupancy,
 		e.openSpanLog,
 		e.openRegister,
 		e.openIngester,
@@ -106,6 +107,7 @@ func Open(ctx context.Context, cfg config.Config, log *slog.Logger, p Process) (
 		e.openWorker,
 		e.openGenerator,
 		e.openDistributor,
+		func() error { return e.openGrowth(ctx) },
 		e.openServers,
 	}
 	for _, step := range steps {
@@ -134,4 +136,8 @@ func (e *Engine) Ready() error { return e.life.Ready.Err() }
 
 // AwaitWrites returns when a running engine stores spans, or when that depends on other processes. In the second case
 // it logs what is missing.
-func AwaitWrites(ctx context.Context, e *Engine) { e.rings.AwaitWrites(ctx) }
+func AwaitWrites(ctx context.Context, e *Engine) {
+	if e.tenants.occupancy.Await(ctx) == nil { // it logs a refusal itself
+		e.rings.AwaitWrites(ctx)
+	}
+}

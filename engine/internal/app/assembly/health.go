@@ -15,7 +15,7 @@ import (
 // watchHealth adds the services that judge this process, and returns what reports on it.
 func (e *Engine) watchHealth() *status.Node {
 	checks := e.openChecks()
-	joining := join.Node{Instance: e.cfg.Instance.ID, Rings: e.rings, Replicas: e.replicas}
+	joining := join.Node{Instance: e.cfg.Instance.ID, Rings: e.rings, Replicas: e.replicas, Occupancy: e.tenants.occupancy}
 	if !e.storage.WasDown {
 		joining.Bucket = e.storage.Bucket
 	}
@@ -30,6 +30,7 @@ func (e *Engine) watchHealth() *status.Node {
 		Config: e.cfg, Process: e.life, Ports: e.ports, Rings: e.rings, Limits: e.limits, Storage: e.storage,
 		Replicas: e.replicas, Uploads: &e.uploads, Checks: checks, Risks: watcher, Register: e.register,
 		NewPartitions: e.pending, Receiver: e.receiver, Distributor: e.distributor, Frontend: e.frontend,
+		Growth: e.tenants.growth,
 	}
 }
 

@@ -158,7 +158,7 @@ func (e *Engine) newReplica(
 ) *replica.Replica {
 	rc.ID, rc.Now, rc.Threads = e.cfg.Instance.ID, time.Now, e.memory.shares.Threads
 	rc.BlocksAfter, rc.FlushOnShutdown = horizon.InBlocks(e.cfg, c), c.FlushOnShutdown
-	rc.FlushTimeout = e.shutdown.UploadTimeout()
+	rc.FlushTimeout, rc.Excluded = e.shutdown.UploadTimeout(), e.tenants.occupancy.Await
 	rc.Admit, rc.Overrides = e.tenants.admit, e.limits.ForReplica(rc.Role)
 	blocks := e.storage.Blocks(e.replicas)
 	return replica.New(rc, store, blocks, e.peers, e.log.With("component", name), e.componentMetrics(name))
@@ -177,8 +177,13 @@ func (e *Engine) keepRecord(name string, instance *membership.Instance, c regist
 	c.File, c.Publish = filepath.Join(e.cfg.Storage.Trace.WAL.Path, name, "disk-id"), instance.SetMarks
 	own := e.register.Keep(c)
 	e.shutdown.AddRecord(own)
-	e.life.Ready.Add("replaced disks of ring "+name, own.Ready)
-	e.life.Add("record of the "+name, own.Run)
+	e.life.Ready.Add("replaced disks of ring "+name, func() error {
+		if e.tenants.occupancy.Err() != nil { // that is reported, and the records are not read before
+			return nil
+		}
+		return own.Ready()
+	})
+	e.life.Add("record of the "+name, e.tenants.occupancy.After(own.Run))
 }
 
 // addReplica registers a replica. Its service starts before those of its rings and stops after them.

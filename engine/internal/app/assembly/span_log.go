@@ -82,8 +82,8 @@ func (e *Engine) openBuilder() error {
 		Concurrency: e.cfg.Builder.Concurrency, NoteDeleted: e.register.NoteDeleted,
 	}, e.spans, log, e.life.Metrics)
 	if e.cfg.LiveStore.Recent.FlushOnShutdown {
-		e.shutdown.AddBuilder(e.builder)
+		e.shutdown.AddBuilder(e.builder, e.tenants.occupancy.Err)
 	}
-	e.life.Add(config.TargetBuilder, e.builder.Run)
+	e.life.Add(config.TargetBuilder, e.tenants.occupancy.While(e.builder.Run))
 	return nil
 }

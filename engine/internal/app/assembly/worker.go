@@ -55,12 +55,12 @@ func (e *Engine) openWorker() error {
 	e.bucketWatch = &workers.BucketWatch{
 		Bucket: s.Bucket, Poll: poll, Instance: instance, Claims: claims, Applied: kept.Applied, Log: log,
 	}
-	e.life.Add(config.TargetWorker, func(ctx context.Context) error {
+	e.life.Add(config.TargetWorker, e.tenants.occupancy.While(func(ctx context.Context) error {
 		ctx = budget.NewContext(ctx, e.memory.queries.All.Background())
 		return kept.During(pause.NewContext(ctx, e.queriesNeedCores, c.Settle/2), func(ctx context.Context) error {
 			return e.bucketWatch.During(ctx, e.worker.Run)
 		})
-	})
+	}))
 	if e.cfg.Storage.Trace.Backend != "local" && e.env == nil { // it opens a connection of its own to the store
 		e.life.Add("lifecycle rules", func(ctx context.Context) error {
 			return workers.WatchLifecycleRules(ctx, &e.cfg.Storage.Trace.BucketConfig, e.limits.LongestRetention, e.log)

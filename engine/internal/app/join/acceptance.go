@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/app/lifecycle"
+	"github.com/ringctl/ringctl/engine/internal/app/occupancy"
 	"github.com/ringctl/ringctl/engine/internal/app/rings"
 	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/internal/support/clock"
@@ -21,15 +22,16 @@ import (
 // The check ends for good once it has passed, so that a stranger at a reused address cannot take a running node out.
 // The zero value accepts the node.
 type Acceptance struct {
-	stray atomic.Pointer[error] // the last result of checkLivingCluster
+	stray atomic.Pointer[error] // the result of the last check
 }
 
 // Node is the process that joins.
 type Node struct {
-	Instance string
-	Rings    *rings.Rings
-	Bucket   bucket.Bucket // nil if it was down at the start
-	Replicas Replicas
+	Instance  string
+	Rings     *rings.Rings
+	Bucket    bucket.Bucket // nil if it was down at the start
+	Replicas  Replicas
+	Occupancy *occupancy.Occupancy
 }
 
 // Replicas are the replicas of the process.
@@ -38,8 +40,8 @@ type Replicas interface {
 	AreNew(started time.Time) bool
 }
 
-// Stray returns an error while the node has not found the running cluster that uses its bucket. It must store no spans
-// meanwhile.
+// Stray returns an error while the node is refused, or has not found the running cluster that uses its bucket. It must
+// store no spans meanwhile.
 func (a *Acceptance) Stray() error { return *cmp.Or(a.stray.Load(), new(error)) }
 
 // Await adds the service that makes the check, for a node that gossips and has join_members.
@@ -52,8 +54,8 @@ func (a *Acceptance) Await(n Node, p *lifecycle.Process) {
 		for attempt := 0; ctx.Err() == nil; attempt++ {
 			err := n.Rings.Cluster.JoinRefusal(ctx)
 			stray := n.checkLivingCluster(ctx, started)
-			a.stray.Store(&stray)
 			err = cmp.Or(err, stray)
+			a.stray.Store(&err)
 			refusal.Store(&err)
 			if err == nil {
 				break
@@ -62,7 +64,7 @@ func (a *Acceptance) Await(n Node, p *lifecycle.Process) {
 				p.Log.Error("this node is not ready until it has joined its cluster", "err", err)
 			}
 			for range 20 { // a stray node is ready as soon as it has joined
-				if stray == nil || len(n.Rings.Cluster.Members()) < 2 {
+				if len(n.Rings.Cluster.Members()) < 2 {
 					_ = clock.Sleep(ctx, 250*time.Millisecond) // the outer loop checks ctx
 				}
 			}

@@ -18,9 +18,13 @@ const livingFor = 2*retention.RenewEvery + 15*time.Second
 // checkLivingCluster returns an error while a replica on a new disk is alone, although the bucket shows a cluster that
 // runs. The replica would store single copies that the queries of that cluster do not read.
 //
-// The claims of a cluster that has ended expire, so a cluster that is rebuilt on an old bucket needs no operator.
+// The claims of a cluster that has ended expire, so a cluster that is rebuilt on an old bucket needs no operator. They
+// count only if the bucket has no signs, whose writers package occupancy can ask at once.
 func (n Node) checkLivingCluster(ctx context.Context, started time.Time) error {
 	if !n.Replicas.AreNew(started) || n.Bucket == nil || len(n.Rings.Cluster.Members()) > 1 {
+		return nil
+	}
+	if n.Occupancy.Await(ctx) != nil || n.Occupancy.SawSigns() { // it reports a refusal itself
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, bucketTimeout)

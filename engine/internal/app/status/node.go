@@ -46,6 +46,7 @@ type Node struct {
 
 	// Each of these is nil if the process does not have it.
 	Register      *register.Register
+	Growth        *replicas.Growth
 	NewPartitions *kafka.NewPartitions
 	Receiver      *receiver.Receiver
 	Distributor   *distributor.Distributor

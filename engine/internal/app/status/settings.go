@@ -36,6 +36,11 @@ func (p *Node) settingsInForce(configured string) string {
 		return configured
 	}
 	factor := w.Ring().PublishedFactor()
+	if p.Growth.Refusal() != nil { // the last ingester is no quorum, as if the factor were configured
+		cfg := *p.Config
+		cfg.Ingester.Lifecycler.Ring.ReplicationFactor = factor
+		return p.publicSettings(&cfg)
+	}
 	if r := p.Replicas[peer.RoleIngester]; r != nil && r.FewestCopies() == 1 {
 		factor = 1
 	}

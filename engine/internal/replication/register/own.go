@@ -300,7 +300,7 @@ func (o *Own) Ready() error {
 		o.isReady = true
 		return nil
 	}
-	if r.readAfter == 0 && r.failure == nil && time.Since(r.started) < readWait {
+	if r.readAfter == 0 && r.failure == nil && (r.runningSince.IsZero() || time.Since(r.runningSince) < readWait) {
 		return errors.New("the records in the bucket are not read yet")
 	}
 	if absent := toCopy(r.look(v), &o.cfg.Holder); len(absent) > 0 {

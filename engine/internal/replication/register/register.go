@@ -59,6 +59,7 @@ type Register struct {
 	// disks that serve. changes counts them, and readAfter is that count when the last successful read began.
 	changes, readAfter int
 	changedAt, readAt  time.Time
+	runningSince       time.Time     // zero until Run
 	reunions           int           // counts the disks that serve again after their heartbeat had timed out
 	newDiskAt          time.Time     // when a disk without a record last joined a ring
 	failure            error         // of the last requests to the bucket

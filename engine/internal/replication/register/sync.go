@@ -28,6 +28,9 @@ const (
 
 // Run follows the rings and the bucket until ctx ends.
 func (r *Register) Run(ctx context.Context) error {
+	r.mu.Lock()
+	r.runningSince, r.changedAt = time.Now(), time.Now() // the waits for the first read begin only now
+	r.mu.Unlock()
 	var background errgroup.Group
 	background.Go(func() error { r.followRings(ctx); return nil })
 	tick := time.NewTicker(lookPeriod)

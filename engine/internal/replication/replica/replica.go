@@ -150,6 +150,11 @@ func refuse(response *query.Response, why error) {
 
 // missing returns an error if acknowledged spans may be missing here.
 func (r *Replica) missing(ctx context.Context, q *query.Request) error {
+	if r.cfg.Excluded != nil {
+		if err := r.cfg.Excluded(ctx); err != nil {
+			return err
+		}
+	}
 	if err := r.missingPushes(ctx, q); err != nil {
 		return err
 	}

@@ -91,7 +91,7 @@ config.RingConfig:
   heartbeat_timeout: The heartbeat age at which an instance is unhealthy.
   auto_forget_unhealthy_periods: Remove another instance from the ring when its heartbeat is older than this many heartbeat timeouts; 0 means never.
 config.LifecyclerConfig.Ring:
-  replication_factor: Copies of each span; 0 means 3 copies, or 1 copy while there is only one ingester.
+  replication_factor: Copies of each span; 0 means 3 copies, or 1 copy while a cluster that has never had three ingesters has only one.
   zone_awareness_enabled: Put the copies of a span into different zones. If it is not written, that happens while the ingesters have at least as many zones as copies.
 config.LifecyclerConfig:
   num_tokens: Tokens of each ingester; more spread the load more evenly.
