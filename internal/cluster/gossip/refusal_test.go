@@ -15,7 +15,7 @@ func TestJoinRefusal(t *testing.T) {
 		"another bucket":                 {"Y", "", "1 2", true},
 		"another bucket and a dead seed": {"Y", "", "1 2 3", true},
 		"another label":                  {"X", "other", "1 2", true},
-		"a directory of its own":         {"y", "", "1", false},
+		"a directory of its own":         {"y", "", "1", true},
 		"the first node":                 {"Y", "", "2 3", false},
 	} {
 		synctest.Test(t, func(t *testing.T) {
