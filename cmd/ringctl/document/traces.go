@@ -198,8 +198,6 @@ func TraceTransfer(done traceclient.Transfer) *render.Document {
 		result = render.Cell{Text: "partial", Tone: render.Bad}
 	} else if done.Limited {
 		result = render.Cell{Text: "limited", Tone: render.Warn}
-	} else if done.Expired > 0 {
-		result = render.Cell{Text: "expired", Tone: render.Warn}
 	}
 	t.Add(done.Traces, done.Spans, errorCell(done.Rejected), done.Bytes, result)
 	return &render.Document{Kind: "TraceTransfer", Data: done, Table: t, Names: []string{result.Text}}

@@ -29,8 +29,6 @@ type Transfer struct {
 	Bytes  int64 `json:"bytes"` // of JSON
 	// Rejected counts the spans that an import could not store.
 	Rejected int `json:"rejectedSpans"`
-	// Expired counts the traces that an import has stored, but that the retention is about to delete.
-	Expired int `json:"expiredTraces,omitempty"`
 	// Limited is true if an export ended at the limit that was asked for, and further traces match.
 	Limited bool `json:"limited"`
 	// Partial is true if anything else is missing. Missing then describes the first problems.

@@ -29,9 +29,9 @@ type Importer struct {
 	// Done counts what the receiver has accepted, also after an error.
 	Done Transfer
 
-	pending []byte              // several TracesData messages in a row are one
-	read    int64               // bytes of the files, including those of pending
-	seen    map[trace.ID]uint64 // with the end of the last span
+	pending []byte // several TracesData messages in a row are one
+	read    int64  // bytes of the files, including those of pending
+	seen    map[trace.ID]bool
 }
 
 // Add imports the spans of a TracesData message, which had a size in its file.
@@ -93,13 +93,10 @@ func (im *Importer) Flush(ctx context.Context) error {
 		}
 	}
 	if im.seen == nil {
-		im.seen = map[trace.ID]uint64{}
+		im.seen = map[trace.ID]bool{}
 	}
-	var span trace.Span
 	for i := range batch.Spans() {
-		_ = trace.DecodeSpan(batch.Span(i), &span) // the batch is checked
-		id := batch.TraceID(batch.TraceOf(i))
-		im.seen[id] = max(im.seen[id], span.Start, span.End)
+		im.seen[batch.TraceID(batch.TraceOf(i))] = true
 	}
 	im.Done.Traces, im.Done.Bytes, im.pending = len(im.seen), im.read, nil
 	im.Done.Spans += batch.Spans() - rejected

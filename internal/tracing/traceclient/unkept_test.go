@@ -32,9 +32,8 @@ func TestAnImportNamesWhatIsNotKept(t *testing.T) {
 	defer server.Close()
 	api := New(Config{URLs: []string{server.URL}})
 	defer api.Close()
-	_, err := im.CheckKept(t.Context(), api, now)
-	expired := im.Done.Expired
-	if got := im.Done.Missing; err != nil || expired != 1 || len(got) != 1 || !strings.Contains(got[0], "trace 03") {
-		t.Errorf("got %d expired traces, %q and %v; want 1, and the deletion of trace 03", expired, got, err)
+	err := im.CheckKept(t.Context(), api)
+	if got := im.Done.Missing; err != nil || len(got) != 1 || !strings.Contains(got[0], "trace 03") {
+		t.Errorf("got %q and %v, want only the deletion of trace 03", got, err)
 	}
 }

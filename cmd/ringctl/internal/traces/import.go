@@ -14,7 +14,6 @@ import (
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
 	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
-	"github.com/ringctl/ringctl/internal/support/humanize"
 	"github.com/ringctl/ringctl/internal/tracing/traceclient"
 	"github.com/ringctl/ringctl/internal/tracing/tracefile"
 )
@@ -36,7 +35,7 @@ export and of the OpenTelemetry Collector's file exporter, and files downloaded 
 The files may be compressed with gzip or zstd.
 
 Files are checked before the first span is sent; pipes are checked while they are read. Spans keep their IDs and
-times. ringctl reports and skips damaged lines, and warns about traces that are older than the retention.
+times, and their retention starts with the import. ringctl reports and skips damaged lines.
 
 The exit code is 1 if a line is damaged, the receiver rejects spans, or an earlier deletion hides an imported trace.
 If you pass --otlp, pass --api too, or ringctl cannot check deletions and the retention.`,
@@ -117,14 +116,14 @@ func (o *tracesImportOptions) send(ctx context.Context, receiver *traceclient.Cl
 	}
 	if err == nil && receiver != nil && im.Done.Spans > 0 {
 		if err := o.checkKept(ctx, im); err != nil {
-			o.Out.Message("unknown whether deletions or the retention apply to these traces: %v", err)
+			o.Out.Message("unknown whether deletions apply to these traces: %v", err)
 		}
 	}
 	return im.Done, err
 }
 
-// checkKept compares the import with the deletions and the retention. It uses no query API that may belong to another
-// cluster than the receiver.
+// checkKept compares the import with the deletions. It uses no query API that may belong to another cluster
+// than the receiver.
 func (o *tracesImportOptions) checkKept(ctx context.Context, im *traceclient.Importer) error {
 	if t, _ := o.Settings(); (t.OTLP != "" && t.API == "") || (o.Given.OTLP != "" && o.Given.API == "") {
 		return errors.New("no --api was given")
@@ -134,12 +133,7 @@ func (o *tracesImportOptions) checkKept(ctx context.Context, im *traceclient.Imp
 		return err
 	}
 	defer api.Close()
-	period, err := im.CheckKept(ctx, api, time.Now())
-	if expired := im.Done.Expired; expired > 0 {
-		o.Out.Message("warning: the retention of %s will delete %s of this import within minutes; raise "+
-			"block_retention, or use ringctl traces pin now", humanize.Duration(period), humanize.Count(expired, "trace"))
-	}
-	return err
+	return im.CheckKept(ctx, api)
 }
 
 func (o *tracesImportOptions) read(ctx context.Context, im *traceclient.Importer, name string) error {

@@ -84,7 +84,7 @@ func (l *layout) nodes() (nodes []*node, initial int) {
 	return nodes, initial
 }
 
-// retention lets traces pause for a day. Spans that are sent with almost this age expire during a history.
+// retention lets traces pause for a day. Spans that are sent with almost this age pass it during a history.
 const retention = 26 * time.Hour
 
 // waits are the settings that decide how soon something happens to a span.

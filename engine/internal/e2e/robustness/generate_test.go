@@ -137,7 +137,7 @@ func (g *generator) export(options string) {
 	g.add("send %s %s", g.lastExport(), options)
 }
 
-// age returns how old new spans are: current, in earlier compaction windows, or about to expire.
+// age returns how old new spans are: current, in earlier compaction windows, or almost as old as the retention.
 func (g *generator) age() string {
 	return choose(g, "", "", "age=3h", "age=5h", "age="+formatDuration(retention-8*g.layout.waits().cut))
 }

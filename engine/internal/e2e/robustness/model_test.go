@@ -39,7 +39,8 @@ type span struct {
 	// name is the name of the export that first had the span. Counts are grouped by it.
 	name  string
 	start time.Time
-	late  bool // it continues its trace
+	made  time.Time // before it was first sent
+	late  bool      // it continues its trace
 	// storedSince is the time from which tempod must have the span. It is zero if tempod may lack the span.
 	storedSince time.Time
 	// uploadedAt is the time at which it first reached the bucket, and zero while it is not there.
@@ -63,7 +64,8 @@ func (s *span) isStored(r request) bool {
 	return !s.storedSince.IsZero() && !s.storedSince.After(r.from) && !s.trace.deleted
 }
 
-func (s *span) expiredAt(t time.Time) bool { return !s.start.Add(retention).After(t) }
+// expiredAt counts from the sending, so a span with an old timestamp must be kept like any other.
+func (s *span) expiredAt(t time.Time) bool { return !later(s.start, s.made).Add(retention).After(t) }
 
 // allowed reports whether a result may have the span. A block expires as a whole, so an expired span is allowed.
 func (s *span) allowed(r request) bool {

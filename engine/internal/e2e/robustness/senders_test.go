@@ -22,7 +22,7 @@ const tracesPerExport = 12
 // newSpan adds a span to the model. Its ID follows from its place, so a saved history sends the same spans.
 func (m *spanModel) newSpan(t *sentTrace, name string, start time.Time) *span {
 	sum := sha256.Sum256(fmt.Append(nil, t.id, name, len(t.spans)))
-	s := &span{trace: t, id: [8]byte(sum[:8]), name: name, start: start}
+	s := &span{trace: t, id: [8]byte(sum[:8]), name: name, start: start, made: time.Now()}
 	t.spans, m.spans = append(t.spans, s), append(m.spans, s)
 	return s
 }

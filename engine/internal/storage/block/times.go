@@ -24,7 +24,22 @@ const (
 	maxDuration = int64(30 * 24 * time.Hour)
 )
 
-// Latest returns the time by which a block is merged and expires: the end of its last span. If that is missing or
+// KeptSince returns the time from which the retention of a block counts: the arrival of its last span, or the end of
+// that span if the arrival is unknown. It is never before [Meta.Latest], so spans that arrive late are kept as long as
+// any others. A block that is made of other blocks has the latest time of these, and never the time of its making.
+func (m *Meta) KeptSince() time.Time {
+	if m.Received.Unix() > 0 {
+		return m.Received
+	}
+	return m.End
+}
+
+// CompareAge orders blocks as they expire, the oldest first.
+func CompareAge(a, b *Meta) int {
+	return cmp.Or(a.KeptSince().Compare(b.KeptSince()), a.Latest().Compare(b.Latest()))
+}
+
+// Latest returns the time by which a block is merged: the end of its last span. If that is missing or
 // lies after the arrival of the spans, the arrival counts.
 func (m *Meta) Latest() time.Time {
 	arrived := m.Received

@@ -31,9 +31,9 @@ const maxSkew = 10 * time.Minute
 
 // uploadMeta writes the last object of a block.
 //
-// Spans that end after their arrival expire by the time of arrival, see [Meta.Latest]. But that also looks so when the
-// clock of the replica is behind, and the spans would then be deleted early. For a new block with such spans, the
-// bucket's time of the upload therefore counts as their arrival.
+// Spans expire by the time of their arrival, see [Meta.KeptSince]. If they end after it, the clock of the replica may
+// be behind, and they would then be deleted early. For a new block with such spans, the bucket's time of the upload
+// therefore counts as their arrival.
 func uploadMeta(ctx context.Context, b bucket.Bucket, dir string, m *Meta) error {
 	folder := Path(m.Tenant, m.ID)
 	if len(m.Replaces) == 0 && m.Received.Unix() > 0 && m.End.Sub(m.Received) > maxSkew {

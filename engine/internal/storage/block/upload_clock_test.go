@@ -37,8 +37,8 @@ func TestReplicaWithAClockBehindDoesNotAgeSpans(t *testing.T) {
 			t.Fatal(err)
 		}
 		got := orPanic(block.ParseMeta(orPanic(os.ReadFile(filepath.Join(root, "t", written.ID, block.MetaName)))))
-		if early := spans.Sub(got.Latest()) > time.Hour; early != c.early {
-			t.Errorf("%s: got the age of %v for spans of %v, want it earlier: %v", name, got.Latest(), spans, c.early)
+		if early := spans.Sub(got.KeptSince()) > time.Hour; early != c.early {
+			t.Errorf("%s: got the age of %v for spans of %v, want it earlier: %v", name, got.KeptSince(), spans, c.early)
 		}
 	}
 }

@@ -44,7 +44,7 @@ func newHolding(stored []*block.Meta) *holding {
 		h.stored[m.ID] = m
 	}
 	slices.SortFunc(h.visible, func(a, b *block.Meta) int {
-		return cmp.Or(a.Latest().Compare(b.Latest()), cmp.Compare(a.ID, b.ID))
+		return cmp.Or(block.CompareAge(a, b), cmp.Compare(a.ID, b.ID))
 	})
 	h.space = spaceOf(h.visible...)
 	return h

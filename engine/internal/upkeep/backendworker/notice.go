@@ -53,8 +53,8 @@ type earlyRemoval struct{ at, latest time.Time }
 func (w *Worker) noteAge(m *block.Meta) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if !m.Latest().Before(w.cutShort[m.Tenant].latest) {
-		w.cutShort[m.Tenant] = earlyRemoval{w.cfg.Now(), m.Latest()}
+	if !m.KeptSince().Before(w.cutShort[m.Tenant].latest) {
+		w.cutShort[m.Tenant] = earlyRemoval{w.cfg.Now(), m.KeptSince()}
 	}
 	select {
 	case w.evictions <- struct{}{}:

@@ -17,7 +17,7 @@ func (w *Worker) logExempt(t *ownedTenant, now time.Time, h *catalog.TenantBlock
 	}
 	kept := 0
 	for _, b := range h.Blocks {
-		if rules.Exempts(b.Meta) && now.Sub(b.Meta.Latest()) > rules.Retention {
+		if rules.Exempts(b.Meta) && now.Sub(b.Meta.KeptSince()) > rules.Retention {
 			kept++
 		}
 	}

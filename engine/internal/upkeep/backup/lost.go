@@ -152,10 +152,6 @@ func (t *tenantRun) decide(ctx context.Context, e *entry) error {
 		if e, err = t.saveRemainder(ctx, rest); err != nil {
 			return err
 		}
-		if e.isExpired(t.Began, rules) { // they were in a neighbour that has expired before the block
-			t.next.Released = append(t.next.Released, e.blockKey)
-			return nil
-		}
 	}
 	// A limit of size takes the oldest blocks every day. They are kept all the same, so a guess only spares an alarm.
 	isOlder := func(o *entry) bool { return o.Lost == nil && o.Latest.Before(e.Latest) }

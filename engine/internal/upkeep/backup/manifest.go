@@ -70,7 +70,7 @@ type entry struct {
 	blockKey
 	Start   time.Time   `json:"start"`
 	End     time.Time   `json:"end"`
-	Latest  time.Time   `json:"latest"` // see [block.Meta.Latest]
+	Latest  time.Time   `json:"latest"` // see [block.Meta.KeptSince]
 	Format  string      `json:"format,omitempty"`
 	Spans   int64       `json:"spans"`
 	Objects []objectSum `json:"objects"` // meta.json is the last
@@ -84,7 +84,7 @@ type entry struct {
 }
 
 func newEntry(m *block.Meta) *entry {
-	return &entry{blockKey: blockKey{m.Tenant, m.ID}, Start: m.Start, End: m.End, Latest: m.Latest(),
+	return &entry{blockKey: blockKey{m.Tenant, m.ID}, Start: m.Start, End: m.End, Latest: m.KeptSince(),
 		Format: m.Format, Spans: m.Spans, replaces: m.Replaces, level: m.Level}
 }
 

@@ -172,7 +172,7 @@ func (w *world) lose(at int) {
 
 func (w *world) age(by time.Duration) {
 	w.now = w.now.Add(by)
-	w.removeIf(func(m *block.Meta) bool { return w.now.Sub(m.Latest()) > w.retention })
+	w.removeIf(func(m *block.Meta) bool { return w.now.Sub(m.KeptSince()) > w.retention })
 }
 
 func (w *world) marks() *tracemarks.Store { return tracemarks.NewStore(w.src, quiet) }

@@ -40,12 +40,16 @@ func (c *copies) open(
 	}
 	cache := block.NewCache(inputCache)
 	for _, m := range metas {
+		o := block.OpenOptions{Cache: cache}
 		if m.Format != "" {
-			if _, err := tempoblock.Convert(ctx, b, tenantID, m.ID, filepath.Join(c.dir, tenantID, m.ID)); err != nil {
+			o.Meta, err = tempoblock.Convert(ctx, b, tenantID, m.ID, filepath.Join(c.dir, tenantID, m.ID))
+			if err != nil {
 				return nil, err
 			}
+			// Tempo dates a block by its arrival if the times of its spans are far off. The copy expires with it.
+			o.Meta.Received = m.KeptSince()
 		}
-		in, err := block.Open(ctx, c, tenantID, m.ID, block.OpenOptions{Cache: cache})
+		in, err := block.Open(ctx, c, tenantID, m.ID, o)
 		if err != nil {
 			return nil, err
 		}

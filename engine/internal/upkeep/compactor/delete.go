@@ -9,7 +9,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/storage/catalog"
 )
 
-// Expired returns the blocks whose spans are all older than cfg.Retention, blocks
+// Expired returns the blocks whose spans have all been kept for cfg.Retention, blocks
 // that replace others last. They leave the index immediately and are removed from
 // the bucket after cfg.Delay; see [Removable].
 func Expired(now time.Time, metas []*block.Meta, cfg Config) []*block.Meta {

@@ -257,7 +257,7 @@ func windowOf(t time.Time, cfg *Config) int64 {
 }
 
 func isExpired(now time.Time, m *block.Meta, cfg *Config) bool {
-	return cfg.Retention > 0 && m.Latest().Before(now.Add(-cfg.Retention))
+	return cfg.Retention > 0 && m.KeptSince().Before(now.Add(-cfg.Retention))
 }
 
 // minInputs returns the smallest number of blocks that are merged. A Tempo block is

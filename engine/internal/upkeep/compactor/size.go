@@ -19,7 +19,7 @@ func Oversized(all []*block.Meta, cfg Config) []*block.Meta {
 	}
 	kept := func(m *block.Meta) bool { return m.Format != "" && cfg.KeepConverted }
 	visible := slices.DeleteFunc(catalog.Visible(all), kept)
-	slices.SortStableFunc(visible, func(a, b *block.Meta) int { return b.Latest().Compare(a.Latest()) })
+	slices.SortStableFunc(visible, func(a, b *block.Meta) int { return block.CompareAge(b, a) })
 	gone, size := map[block.ID]bool{}, int64(0)
 	for _, m := range visible {
 		if size += m.Bytes(); size <= cfg.MaxStored {

@@ -39,6 +39,11 @@ func TestTempoBlocks(t *testing.T) {
 				t.Fatal(err)
 			}
 			checkTempoTraces(t, b)
+			for _, m := range blocksOf(t, b).Metas() {
+				if want := jobs[0].Inputs[0].End; !m.KeptSince().Equal(want) {
+					t.Errorf("block %s is kept since %v, want the end of the original, %v", m.ID, m.KeptSince(), want)
+				}
+			}
 			if err := block.Delete(t.Context(), b, "t", tempoID); err != nil {
 				t.Fatal(err)
 			}

@@ -37,6 +37,6 @@ func (r *Result) Write(
 	if err != nil {
 		return nil, err
 	}
-	m.Replaces, m.Received = nil, r.of.Latest()
+	m.Replaces, m.Received = nil, r.of.KeptSince()
 	return m, compactor.Publish(ctx, to, filepath.Join(dir, id), m, now)
 }
