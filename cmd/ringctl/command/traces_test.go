@@ -64,7 +64,9 @@ func (s *traceServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case "/v1/traces":
 		_, _ = io.Copy(io.Discard, r.Body)
 		w.Header().Set("Content-Type", "application/x-protobuf")
-		_, _ = w.Write(appendField(nil, 1, appendField([]byte{1 << 3, byte(s.reject)}, 2, []byte("too large"))))
+		if s.reject > 0 {
+			_, _ = w.Write(appendField(nil, 1, appendField([]byte{1 << 3, byte(s.reject)}, 2, []byte("too large"))))
+		}
 	default:
 		http.NotFound(w, r)
 	}
