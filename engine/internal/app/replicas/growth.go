@@ -21,7 +21,8 @@ const grownName = bucket.ClusterIDPrefix + "three-ingesters"
 const grownTimeout = 3 * time.Second
 
 // Growth remembers that a cluster has had three ingesters. By default a single ingester stores the only copy of a span,
-// which suits a new cluster. The users of a grown one rely on surviving the loss of a disk, so it refuses spans instead.
+// which suits a new cluster. The users of a grown one rely on surviving the loss of a disk, so it refuses spans
+// instead.
 //
 // The fact is kept on the disk of each ingester, for a start while the bucket is down, and in the bucket, for a start
 // on a new disk. A nil Growth refuses nothing. Safe for concurrent use.

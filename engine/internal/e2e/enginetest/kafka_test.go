@@ -29,7 +29,9 @@ func kafka(t *testing.T) string {
 		t.Cleanup(fake.Close)
 		address = strings.Join(fake.ListenAddrs(), ",")
 	}
-	return fmt.Sprintf("\ningest: {kafka: {address: %q, topic: %s-%08x, auto_create_topic_default_partitions: 4, section_duration: 1s, write_timeout: 40s}}\n", address, strings.ReplaceAll(t.Name(), "/", "-"), rand.Uint32())
+	return fmt.Sprintf("\ningest: {kafka: {address: %q, topic: %s-%08x, "+
+		"auto_create_topic_default_partitions: 4, section_duration: 1s, write_timeout: 40s}}\n",
+		address, strings.ReplaceAll(t.Name(), "/", "-"), rand.Uint32())
 }
 
 // built returns nil when block-builders have written several sections into blocks.

@@ -21,7 +21,8 @@ func awaitRefusal(t *testing.T, n *node, tenantID string, status int, reason str
 		return err
 	})
 	tr := newTraffic(t, func() string { return n.addr("otlp-http") }, tenantID, "refused")
-	if err := tr.send(t.Context(), rand.New(rand.NewPCG(1, 2)), 1, 1); err == nil || !strings.Contains(err.Error(), reason) {
+	if err := tr.send(t.Context(), rand.New(rand.NewPCG(1, 2)), 1, 1); err == nil ||
+		!strings.Contains(err.Error(), reason) {
 		t.Fatalf("got %v for an export, want a refusal with %q", err, reason)
 	}
 }

@@ -328,7 +328,8 @@ func TestHTTPResponseAfterSlowPush(t *testing.T) {
 			done := make(chan error)
 			go func() { done <- srv.Serve(l) }()
 			go io.WriteString(ours,
-				"POST /v1/traces HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/x-protobuf\r\nContent-Length: 0\r\nConnection: close\r\n\r\n") //nolint:errcheck // the response shows it
+				"POST /v1/traces HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/x-protobuf\r\n"+
+					"Content-Length: 0\r\nConnection: close\r\n\r\n") //nolint:errcheck // the response shows it
 			resp, readErr := http.ReadResponse(bufio.NewReader(ours), nil)
 			want := http.StatusOK
 			if err != nil {
@@ -390,7 +391,8 @@ func TestShutdownTimeout(t *testing.T) {
 		ctx, stop := context.WithCancel(t.Context())
 		done := make(chan error, 1)
 		go func() { done <- r.Run(ctx) }()
-		export := "POST /v1/traces HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/x-protobuf\r\nContent-Length: 0\r\n\r\n"
+		export := "POST /v1/traces HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/x-protobuf\r\n" +
+			"Content-Length: 0\r\n\r\n"
 		for _, c := range []struct {
 			to   *chanListener
 			says string
