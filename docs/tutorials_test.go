@@ -48,7 +48,7 @@ var notRun = map[string]string{
 // threeIngesters stands in for the reader's cluster and for the script that restarts one of its instances.
 const threeIngesters = `cat > start.sh <<'END'
 tempod --target ingester --instance.id "$1" --data.dir "$1" --ingester.replication-factor 3 \
-  --memberlist.bind-addr "127.0.0.$((11 + ${1#*-}))" \
+  --storage.local-path blocks --memberlist.bind-addr "127.0.0.$((11 + ${1#*-}))" \
   --memberlist.join 127.0.0.11:7946 --memberlist.join 127.0.0.12:7946 >>"$1.log" 2>&1 &
 echo $! >"$1.pid"
 END

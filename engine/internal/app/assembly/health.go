@@ -15,7 +15,9 @@ import (
 // watchHealth adds the services that judge this process, and returns what reports on it.
 func (e *Engine) watchHealth() *status.Node {
 	checks := e.openChecks()
-	joining := join.Node{Instance: e.cfg.Instance.ID, Rings: e.rings, Replicas: e.replicas, Occupancy: e.tenants.occupancy}
+	joining := join.Node{
+		Instance: e.cfg.Instance.ID, Rings: e.rings, Replicas: e.replicas, Occupancy: e.tenants.occupancy,
+	}
 	if !e.storage.WasDown {
 		joining.Bucket = e.storage.Bucket
 	}

@@ -27,7 +27,8 @@ func Occupy(
 	c *config.Config, s *buckets.Storage, r *rings.Rings, flush func(context.Context) error, p *lifecycle.Process,
 ) (*occupancy.Occupancy, error) {
 	writers := []string{
-		config.TargetDistributor, config.TargetIngester, config.TargetLiveStore, config.TargetBuilder, config.TargetWorker,
+		config.TargetDistributor, config.TargetIngester, config.TargetLiveStore, config.TargetBuilder,
+		config.TargetWorker,
 	}
 	if !slices.ContainsFunc(writers, c.Has) {
 		return nil, nil

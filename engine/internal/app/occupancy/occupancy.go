@@ -3,7 +3,7 @@
 // Two installations share no ring, so each would count only its own recent spans, and take the other's disks for
 // absent. The bucket is the only place where they can meet. A few replicas of the running installation keep a [Sign]
 // there. A process that finds the sign of a stranger knocks, and the stranger, if it runs, rewrites its sign. So an
-// installation that nobody disturbs writes nothing, and one that has died delays its successor by a few seconds.
+// installation that is alone writes nothing, and one that has died delays its successor by a few seconds.
 //
 // Invariant: a process refuses spans only after it has seen a stranger's sign of life change. A bucket that is down, or
 // the age of an object, is no evidence.

@@ -21,7 +21,8 @@ func awaitRefusal(t *testing.T, n *node, tenantID string, status int, reason str
 		return err
 	})
 	tr := newTraffic(t, func() string { return n.addr("otlp-http") }, tenantID, "refused")
-	if err := tr.send(t.Context(), rand.New(rand.NewPCG(1, 2)), 1, 1); err == nil ||
+	err := tr.send(t.Context(), rand.New(rand.NewPCG(1, 2)), 1, 1)
+	if err == nil ||
 		!strings.Contains(err.Error(), reason) {
 		t.Fatalf("got %v for an export, want a refusal with %q", err, reason)
 	}
@@ -62,7 +63,8 @@ func TestAGrownClusterDoesNotFallToOneCopy(t *testing.T) {
 	c := newCluster(t)
 	c.edit("replication_factor: 3, ", "")
 	last := c.add("all", "tempod-0", "a").ready()
-	tr, rng := newTraffic(t, func() string { return last.addr("otlp-http") }, byRing, "grown"), rand.New(rand.NewPCG(1, 2))
+	tr := newTraffic(t, func() string { return last.addr("otlp-http") }, byRing, "grown")
+	rng := rand.New(rand.NewPCG(1, 2))
 	must(t, tr.send(t.Context(), rng, 1, 1))
 	second, third := c.add("ingester", "ingester-b", "b").ready(), c.add("ingester", "ingester-c", "c").ready()
 	until(t, "the growth is noted", func() error {

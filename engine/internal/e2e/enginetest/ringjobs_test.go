@@ -112,7 +112,8 @@ func TestNewIngestersOwnEvenShares(t *testing.T) {
 	for n := 1; n < 4; n++ {
 		name := fmt.Sprint("ingester-", n)
 		newNode(t, name, "--config.file", c.config, "--target", "ingester", "--instance.id", name, "--instance.zone", "a",
-			"--data.dir", filepath.Join(c.dir, name), "--memberlist.join", first.addr("gossip")).exec()
+			"--data.dir", filepath.Join(c.dir, name), "--storage.local-path", filepath.Join(c.dir, "blocks"),
+			"--memberlist.join", first.addr("gossip")).exec()
 	}
 	until(t, "the ring is complete", func() error { return ringComplete(first, "/ingester/ring", 4) })
 	newOperator(t, first).await("in 0 moves", "rebalance", "--dry-run", "--spread", "0.5")
