@@ -33,7 +33,8 @@ func inWorld(t *testing.T, test func(w *world)) {
 	synctest.Test(t, func(t *testing.T) {
 		w := &world{t: t, dir: t.TempDir()}
 		var err error
-		if w.bucket, err = local.Open(filepath.Join(w.dir, "bucket")); err != nil {
+		w.bucket, err = local.Open(filepath.Join(w.dir, "bucket"))
+		if err != nil {
 			t.Fatal(err)
 		}
 		test(w)
