@@ -16,10 +16,10 @@ import (
 //
 // Loopback keeps other machines out, but not the web pages in a browser on this machine: a page can point its own name
 // at 127.0.0.1 (DNS rebinding), and the browser then lets it read the responses. Such requests still have the name of
-// the page in their Host header. So every listener on loopback must refuse names that nobody has listed.
+// the page in their Host header. So every listener on loopback must refuse names that are not listed.
 type Hosts []string
 
-// OwnHosts returns the names of this machine, followed by more. Nobody can register one of these names in the public
+// OwnHosts returns the names of this machine, followed by more. No one can register one of these names in the public
 // DNS. Docker and Podman give the names below "internal" to the machine on which a container runs.
 func OwnHosts(more ...string) Hosts {
 	own, _ := os.Hostname() // without it, an address works

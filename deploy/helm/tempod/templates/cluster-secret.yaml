@@ -3,8 +3,8 @@
 {{- if and $v.hasClusterSecret (not .Values.tls.existingClusterSecret) }}
 {{- /*
 All pods must have the same secret for as long as the cluster runs. A random value in a template would change with each
-run of helm template, so Kubernetes generates the secret: it fills a Secret of this type once, with a token that nobody
-can guess. The account of the token has no permissions, and no pod runs as it.
+run of helm template, so Kubernetes generates the secret: it fills a Secret of this type once, with a token that
+cannot be guessed. The account of the token has no permissions, and no pod runs as it.
 */}}
 apiVersion: v1
 kind: ServiceAccount

@@ -39,7 +39,7 @@ func AdminHandler(
 	}
 	routes.HandleFunc("GET /{$}", func(w http.ResponseWriter, _ *http.Request) { routes.WriteEndpoints(TextResponse(w)) })
 	sameOrigin := http.NewCrossOriginProtection().Handler(withGRPC(routes, describe))
-	// Nobody needs to reach this listener under a name that they have not listed, whatever its address is.
+	// Operators need no unlisted name to reach this listener, whatever its address is.
 	return httpserve.OwnHosts(hosts...).Guard(HostsSetting, sameOrigin)
 }
 
