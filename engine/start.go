@@ -50,14 +50,7 @@ func Start(ctx context.Context, cfg Config, log *slog.Logger) (*Process, error) 
 // Addr returns the "host:port" of a listener, or "" if this process has none of that name. The names are "http" for the
 // query API, "otlp-grpc" and "otlp-http" for senders, and "gossip" and "grpc" for ringctl and other nodes. Use it to
 // learn which free port a listener with port 0 has got.
-func (p *Process) Addr(listener string) string {
-	for _, f := range p.engine.Facts() {
-		if f.Name == listener && f.Name != "target" && f.Name != "data" {
-			return f.Value
-		}
-	}
-	return ""
-}
+func (p *Process) Addr(listener string) string { return p.engine.Addr(listener) }
 
 // Done is closed when tempod has ended, after [Process.Stop] or after a failure, which Stop then returns.
 func (p *Process) Done() <-chan struct{} { return p.done }

@@ -51,22 +51,26 @@ func checkAPI(oldDir, newDir string, public []string) error {
 		return err
 	}
 	var breaks []error
+	c := comparison{old, current}
 	for _, path := range paths {
 		if current[path] == nil {
 			breaks = append(breaks, fmt.Errorf("%s: removed", path))
 			continue
 		}
-		for _, message := range append(current.breaks(old[path], current[path]), current.breaksOfMovedTypes(old[path])...) {
+		for _, message := range append(c.breaks(old[path], current[path]), c.breaksOfMovedTypes(old[path])...) {
 			breaks = append(breaks, fmt.Errorf("%s: %s", path, message))
 		}
 	}
 	return errors.Join(breaks...)
 }
 
+// comparison holds both versions of a module.
+type comparison struct{ old, current api }
+
 // breaks returns the incompatible changes between two packages.
-func (a api) breaks(old, current *types.Package) (messages []string) {
+func (c comparison) breaks(old, current *types.Package) (messages []string) {
 	for _, change := range apidiff.Changes(old, current).Changes {
-		if !change.Compatible && !a.harmless(old.Path(), current.Path(), change.Message) {
+		if !change.Compatible && !c.harmless(old.Path(), current.Path(), change.Message) {
 			messages = append(messages, change.Message)
 		}
 	}
@@ -75,10 +79,10 @@ func (a api) breaks(old, current *types.Package) (messages []string) {
 
 // breaksOfMovedTypes compares each type that is an alias with the type of its name in the package
 // that declares it. apidiff does not follow it there.
-func (a api) breaksOfMovedTypes(old *types.Package) (messages []string) {
+func (c comparison) breaksOfMovedTypes(old *types.Package) (messages []string) {
 	for _, name := range old.Scope().Names() {
 		was, isType := old.Scope().Lookup(name).(*types.TypeName)
-		now := a[old.Path()].Scope().Lookup(name)
+		now := c.current[old.Path()].Scope().Lookup(name)
 		if !isType || !was.Exported() || now == nil {
 			continue
 		}
@@ -91,7 +95,7 @@ func (a api) breaksOfMovedTypes(old *types.Package) (messages []string) {
 			from = target.Obj().Pkg()
 		}
 		subject := regexp.MustCompile(`^[^:]*\b` + name + `\b`)
-		for _, message := range a.breaks(from, named.Obj().Pkg()) {
+		for _, message := range c.breaks(from, named.Obj().Pkg()) {
 			if subject.MatchString(message) {
 				messages = append(messages, message)
 			}
@@ -107,12 +111,13 @@ var (
 
 // harmless reports whether a changed type has only moved to another package, leaving an alias, or is
 // an unnamed struct with further fields. Sections of the configuration are such structs.
-func (a api) harmless(oldPath, path, message string) bool {
+func (c comparison) harmless(oldPath, path, message string) bool {
 	m := changedType.FindStringSubmatch(message)
 	if m == nil {
 		return false
 	}
-	old, current := a.resolve(oldPath, m[1]), a.resolve(path, m[2])
+	// The old text may name an alias that is gone, so the old version resolves it first.
+	old, current := c.current.resolve(oldPath, c.old.resolve(oldPath, m[1])), c.current.resolve(path, m[2])
 	if !strings.HasPrefix(old, "struct{") {
 		return old == current
 	}

@@ -14,14 +14,24 @@ import (
 func (e *Engine) ReadyLine() string {
 	var b strings.Builder
 	b.WriteString("tempod ready")
-	for _, f := range e.Facts() {
+	for _, f := range e.facts() {
 		fmt.Fprintf(&b, " %s=%s", f.Name, f.Value)
 	}
 	return b.String()
 }
 
-// Facts returns the target, the addresses and the place of the blocks.
-func (e *Engine) Facts() []ringadmin.Fact {
+// Addr returns the address of a listener by its name in [Engine.ReadyLine], or "" if there is no such listener.
+func (e *Engine) Addr(listener string) string {
+	for _, f := range e.facts() {
+		if f.Name == listener && f.Name != "target" && f.Name != "data" {
+			return f.Value
+		}
+	}
+	return ""
+}
+
+// facts returns the target, the addresses and the place of the blocks.
+func (e *Engine) facts() []ringadmin.Fact {
 	facts := []ringadmin.Fact{{Name: "target", Value: e.cfg.Target}, {Name: "http", Value: e.ports.HTTP.Addr().String()},
 		{Name: "grpc", Value: e.ports.GRPC.Addr().String()}}
 	listens := func(name string, a net.Addr) {

@@ -94,7 +94,7 @@ func (e *Engine) publicReadiness() error {
 // home returns the content of the start page.
 func (e *Engine) home() ringadmin.Home {
 	version := ringadmin.Fact{Name: "version", Value: e.program.Build.Version}
-	h := ringadmin.Home{Facts: append([]ringadmin.Fact{version}, e.Facts()...), Ready: e.publicReadiness}
+	h := ringadmin.Home{Facts: append([]ringadmin.Fact{version}, e.facts()...), Ready: e.publicReadiness}
 	if e.cfg.Has(config.TargetFrontend) {
 		h.Links = append(h.Links,
 			ringadmin.Link{Path: "/api/search", Title: "Search", About: "the newest traces as JSON; ?q= takes TraceQL"},
