@@ -327,9 +327,9 @@ func TestHTTPResponseAfterSlowPush(t *testing.T) {
 			l <- theirs
 			done := make(chan error)
 			go func() { done <- srv.Serve(l) }()
-			go io.WriteString(ours,
+			go io.WriteString(ours, //nolint:errcheck // the response shows it
 				"POST /v1/traces HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/x-protobuf\r\n"+
-					"Content-Length: 0\r\nConnection: close\r\n\r\n") //nolint:errcheck // the response shows it
+					"Content-Length: 0\r\nConnection: close\r\n\r\n")
 			resp, readErr := http.ReadResponse(bufio.NewReader(ours), nil)
 			want := http.StatusOK
 			if err != nil {
