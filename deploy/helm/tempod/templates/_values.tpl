@@ -127,7 +127,8 @@ querier and backend worker have are taken for its credentials, and given to the 
     {{- end -}}
   {{- end -}}
   {{- $mounted := and (hasKey $v.storage.trace "local") (include "tempod.isMounted" (dict "path" $path "mounts" $mounts)) -}}
-  {{- $shared := or (ne $v.storage.trace.backend "local") $mounted -}}
+  {{- /* Only the nodes can tell where a relative path or ${TRACES} leads. They check that they have one bucket. */ -}}
+  {{- $shared := or (ne $v.storage.trace.backend "local") $mounted (not (hasPrefix "/" $path)) -}}
   {{- $advice := "a cluster needs storage that all pods share: set storage.trace.backend to s3, gcs or azure, or storage.trace.local.path to a shared volume" -}}
   {{- $cluster := false -}}
   {{- range include "tempod.components" . | splitList " " -}}
