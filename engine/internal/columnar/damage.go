@@ -2,7 +2,6 @@ package columnar
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"sync"
 
@@ -43,13 +42,9 @@ func (d *Damage) Tolerant() *Damage {
 	return &Damage{outer: d}
 }
 
-// Add records that rows [from, to) of a segment cannot be read, and why. It returns whether the caller should go on as if
-// these rows had no values. Otherwise the caller must fail, because the request will be evaluated again.
-func (d *Damage) Add(s Segment, from, to int, why string) bool {
-	return d.AddError(s, from, to, errors.New(why))
-}
-
-// AddError is [Damage.Add] with an error, whose cause the gap keeps.
+// AddError records that rows [from, to) of a segment cannot be read. The gap keeps the cause. It returns whether the
+// caller should go on as if these rows had no values. Otherwise the caller must fail, because the request will be
+// evaluated again.
 func (d *Damage) AddError(s Segment, from, to int, why error) bool {
 	if d == nil {
 		return false

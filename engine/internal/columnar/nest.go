@@ -16,7 +16,7 @@ const (
 //   - If a client and a server span share an id (Zipkin), the server's parent is the client, and the children of the
 //     id are children of the server.
 //   - If several servers share an id, a child belongs to the last one of its own service that precedes it, else to
-//     the first one of its service, else to the first one. This needs [Nester.NestServices].
+//     the first one of its service, else to the first one.
 //   - Of other spans with the same id, the first is the parent of the children.
 //   - Spans on or below a cycle of parents have left = right = parent = 0 and are related to nothing.
 //   - Numbers start at 1: first the roots, then the orphans, children in the order of the input (start time).
@@ -40,13 +40,10 @@ type serverKey struct {
 }
 
 // Nest numbers one trace. The slices are parallel; it writes left, right and parent.
-func (n *Nester) Nest(ids, parents []uint64, kinds []uint8, left, right, parent []int32) {
-	n.NestServices(ids, parents, kinds, nil, left, right, parent)
-}
-
-// NestServices is Nest with a function that numbers the service of span i. It calls the function only in traces in
+//
+// The function service, which may be nil, numbers the service of span i. It is called only in traces in
 // which several servers share an id.
-func (n *Nester) NestServices(ids, parents []uint64, kinds []uint8, service func(i int) uint32, left, right, parent []int32) {
+func (n *Nester) Nest(ids, parents []uint64, kinds []uint8, service func(i int) uint32, left, right, parent []int32) {
 	n.service = service
 	m := len(ids)
 	n.ids, n.left, n.right, n.outp, n.n = ids, left, right, parent, 0

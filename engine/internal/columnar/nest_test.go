@@ -46,7 +46,7 @@ func TestNestScripts(t *testing.T) {
 			ids, parents, kinds = append(ids, id), append(parents, parent), append(kinds, kind)
 		}
 		left, right, parent := make([]int32, len(ids)), make([]int32, len(ids)), make([]int32, len(ids))
-		new(Nester).Nest(ids, parents, kinds, left, right, parent)
+		new(Nester).Nest(ids, parents, kinds, nil, left, right, parent)
 		var got []string
 		for i := range ids {
 			got = append(got, fmt.Sprintf("%d-%d/%d", left[i], right[i], parent[i]))
@@ -68,7 +68,7 @@ func TestNestProperties(t *testing.T) {
 			ids[i], parents[i], kinds[i] = uint64(1+r.Intn(m)), uint64(r.Intn(m+3)), uint8(r.Intn(6))
 		}
 		left, right, parent := make([]int32, m), make([]int32, m), make([]int32, m)
-		n.Nest(ids, parents, kinds, left, right, parent)
+		n.Nest(ids, parents, kinds, nil, left, right, parent)
 		used := map[int32]bool{}
 		for i := range ids {
 			if left[i] == 0 {

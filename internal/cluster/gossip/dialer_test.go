@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"log"
+	"log/slog"
 	"net"
 	"net/http"
 	"strconv"
@@ -174,7 +175,7 @@ func TestDialerDiagnosesSilence(t *testing.T) {
 		web := &http.Server{Handler: http.NotFoundHandler(), ErrorLog: log.New(io.Discard, "", 0)}
 		t.Cleanup(func() { web.Close() })
 		plain := serve(func(l net.Listener) { _ = web.Serve(l) })
-		conf, err := certificates(t).Load()
+		conf, err := loadTLS(certificates(t))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -239,7 +240,7 @@ func TestTLSCluster(t *testing.T) {
 		a.set(t, "i1", "over TLS")
 		await(t, "b hears it", 20*time.Second, func() bool { return strings.Contains(b.view(), "over TLS") })
 
-		conf, err := files.Load()
+		conf, err := loadTLS(files)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -260,7 +261,7 @@ func TestTLSCluster(t *testing.T) {
 
 // TestSessionsAreResumed counts handshakes: each packet has a connection of its own.
 func TestSessionsAreResumed(t *testing.T) {
-	conf, err := certificates(t).Load()
+	conf, err := loadTLS(certificates(t))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -302,4 +303,9 @@ func TestPullIsInterrupted(t *testing.T) {
 			t.Errorf("it took %s", took)
 		}
 	})
+}
+
+func loadTLS(files TLS) (*tls.Config, error) {
+	s, err := security.Open(files.security(), slog.Default())
+	return s.Nodes(), err
 }

@@ -1,9 +1,7 @@
 package gossip
 
 import (
-	"crypto/tls"
 	"errors"
-	"log/slog"
 
 	"github.com/ringctl/ringctl/internal/support/security"
 )
@@ -36,10 +34,4 @@ func (t TLS) Validate() error {
 func (t TLS) security() security.Config {
 	return security.Config{CertPath: t.CertPath, KeyPath: t.KeyPath, CAPath: t.CAPath, ServerName: t.ServerName, MinVersion: t.MinVersion,
 		CipherSuites: t.CipherSuites, SkipVerify: t.InsecureSkipVerify, Anonymous: !t.ClientAuth}
-}
-
-// Load reads the files and returns one configuration for listening and dialing.
-func (t TLS) Load() (*tls.Config, error) {
-	s, err := security.Open(t.security(), slog.Default())
-	return s.Nodes(), err
 }

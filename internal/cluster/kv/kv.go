@@ -164,8 +164,3 @@ func (t *Typed[T]) deliver(v T, err error, f func(T) bool, bad func(error)) bool
 	}
 	return true
 }
-
-// List returns the keys with the prefix, sorted.
-func (t *Typed[T]) List(ctx context.Context, prefix string) ([]string, error) {
-	return t.store.List(ctx, prefix)
-}

@@ -348,9 +348,7 @@ func FuzzUnmarshal(f *testing.F) {
 		r := partition.New(d)
 		r.Ownership()
 		r.ShuffleShard("t", 2)
-		if id, err := r.ActivePartitionForKey(77); err == nil {
-			r.TokenRanges(id)
-		}
+		_, _ = r.ActivePartitionForKey(77)
 		d.TopologyHash()
 	})
 }

@@ -207,14 +207,6 @@ func (r *Ring) Ownership() []Ownership {
 	return out
 }
 
-// TokenRanges returns the keys that the partition receives if all partitions
-// are active, in order, and none for an unknown partition.
-func (r *Ring) TokenRanges(id int32) []ring.TokenRange {
-	return r.all.Ranges(
-		func(uint32) bool { return true },
-		func(owner uint32) bool { return r.partitions[owner].ID == id })
-}
-
 // ShuffleShard returns the part of the ring that identifier uses: size active
 // partitions, always the same ones. A size of zero or less selects all.
 func (r *Ring) ShuffleShard(identifier string, size int) *Ring {

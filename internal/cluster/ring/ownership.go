@@ -1,8 +1,6 @@
 package ring
 
 import (
-	"errors"
-	"fmt"
 	"math"
 )
 
@@ -83,62 +81,3 @@ type TokenRange struct{ First, Last uint32 }
 
 // Keys returns the number of keys in the range.
 func (t TokenRange) Keys() uint64 { return uint64(t.Last) - uint64(t.First) + 1 }
-
-// ErrNoTokenRanges: instances have no token ranges of their own.
-var ErrNoTokenRanges = errors.New("token ranges need zone awareness, as many zones as replicas, and tokens in the instance's zone")
-
-// TokenRanges returns the keys of which the instance holds a replica, in order.
-// They are defined only if every zone divides all keys among its own instances;
-// otherwise the error is [ErrNoTokenRanges].
-func (r *Ring) TokenRanges(id string) ([]TokenRange, error) {
-	n, ok := r.find(id)
-	if !ok {
-		return nil, fmt.Errorf("token ranges: no instance %q in the ring", id)
-	}
-	zone := r.topo.zoneOf[n]
-	if !r.cfg.ZoneAwareness || r.cfg.ReplicationFactor != len(r.topo.zones) || r.topo.zones[zone] == "" || r.topo.placed[zone] == 0 {
-		return nil, ErrNoTokenRanges
-	}
-	return r.topo.index.Ranges(
-		func(owner uint32) bool { return r.topo.zoneOf[owner] == zone },
-		func(owner uint32) bool { return owner == uint32(n) }), nil
-}
-
-// Ranges returns the keys that belong to the owners accepted by mine, if only
-// the points of owners accepted by among exist. The ranges are sorted, and
-// adjacent ones are merged.
-func (x *Index) Ranges(among, mine func(owner uint32) bool) []TokenRange {
-	var out []TokenRange
-	add := func(from, to uint32) { // keys in [from, to)
-		if from == to {
-			return
-		}
-		if k := len(out); k > 0 && out[k-1].Last == from-1 {
-			out[k-1].Last = to - 1
-			return
-		}
-		out = append(out, TokenRange{First: from, Last: to - 1})
-	}
-	prev, firstOwner, any := uint32(0), uint32(0), false
-	for _, p := range x.points {
-		if !among(p.owner()) {
-			continue
-		}
-		if !any {
-			firstOwner, any = p.owner(), true
-		}
-		if mine(p.owner()) {
-			add(prev, p.token())
-		}
-		prev = p.token()
-	}
-	if any && mine(firstOwner) {
-		// The keys after the last token belong to the first owner.
-		if k := len(out); k > 0 && out[k-1].Last == prev-1 && prev != 0 {
-			out[k-1].Last = math.MaxUint32
-		} else {
-			out = append(out, TokenRange{First: prev, Last: math.MaxUint32})
-		}
-	}
-	return out
-}

@@ -268,37 +268,6 @@ func TestOwnershipLikeReference(t *testing.T) {
 	}
 }
 
-// Token ranges must contain exactly the keys of which the instance is a replica.
-func TestTokenRangesAreTheReplicas(t *testing.T) {
-	checked := 0
-	for seed := range uint64(300) {
-		rng := rand.New(rand.NewPCG(seed, 4))
-		zones := 1 + rng.IntN(3)
-		d := ringtest.Desc(rng, ringtest.Shape{Instances: 1 + rng.IntN(9), Zones: zones, Tokens: 4, Space: uint32(rng.IntN(2)) * 50})
-		cfg := ring.Config{ReplicationFactor: zones, ZoneAwareness: true}
-		r := ring.New(d, cfg)
-		for _, i := range r.Instances() {
-			ranges, err := r.TokenRanges(i.ID)
-			if errors.Is(err, ring.ErrNoTokenRanges) {
-				continue
-			}
-			if err != nil {
-				t.Fatal(err)
-			}
-			for _, key := range []uint32{0, 1, rng.Uint32(), rng.Uint32N(60), 1<<32 - 1} {
-				inside := slices.ContainsFunc(ranges, func(g ring.TokenRange) bool { return g.First <= key && key <= g.Last })
-				if owns := slices.Contains(reference{d, cfg}.walk(key, ring.WriteNoExtend, zones), i.ID); owns != inside {
-					t.Fatalf("seed %d: key %d of %s: replica %v, in ranges %v: %v", seed, key, i.ID, owns, ranges, inside)
-				}
-				checked++
-			}
-		}
-	}
-	if checked < 1000 {
-		t.Fatalf("only %d keys checked", checked)
-	}
-}
-
 // WithHeartbeats must return the same ring as New.
 func TestWithHeartbeatsIsNew(t *testing.T) {
 	for seed := range uint64(300) {

@@ -34,7 +34,7 @@ type world struct {
 func (w *world) run(c ringtest.Command) string {
 	commands := map[string]func(ringtest.Command) string{
 		"ring": w.define, "get": w.get, "set": w.set, "healthy": w.healthy,
-		"quorum": w.quorum, "ownership": w.ownership, "ranges": w.ranges, "shard": w.shard,
+		"quorum": w.quorum, "ownership": w.ownership, "shard": w.shard,
 		"down": w.down, "without": w.without, "add": w.add, "merge": w.merge, "tombstones": w.tombstones,
 		"duplicates": w.duplicates, "heartbeat": w.heartbeat,
 	}
@@ -159,18 +159,6 @@ func (w *world) ownership(ringtest.Command) string {
 		fmt.Fprintf(&out, "%s zone=%s %d tokens, %d keys, %.8f%%\n", o.ID, o.Zone, o.Tokens, o.Range, o.Percent)
 	}
 	return out.String()
-}
-
-func (w *world) ranges(c ringtest.Command) string {
-	ranges, err := w.r.TokenRanges(c.Arg(0))
-	if err != nil {
-		return "error: " + err.Error()
-	}
-	var parts []string
-	for _, r := range ranges {
-		parts = append(parts, fmt.Sprintf("%d-%d", r.First, r.Last))
-	}
-	return strings.Join(parts, " ")
 }
 
 func (w *world) shard(c ringtest.Command) string {

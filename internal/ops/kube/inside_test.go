@@ -55,7 +55,7 @@ func TestPodStates(t *testing.T) {
 			{"metadata": {"name": "deleted", "uid": "4", "deletionTimestamp": "2026-01-01T00:00:00Z"},
 				"status": {"phase": "Running", "podIP": "10.0.0.1"}}]}`, "main", "side")
 	})
-	got, err := c.PodStates(t.Context())
+	got, err := c.ListPods(t.Context(), 0)
 	want := []PodState{
 		{Name: "crashing", UID: "1", Gossips: true, Restarting: true},
 		{Name: "sidecar", UID: "2", Annotations: map[string]string{"a": "b"}, Gossips: true, Running: true},

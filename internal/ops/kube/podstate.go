@@ -37,9 +37,6 @@ type PodState struct {
 	ReadySince time.Time
 }
 
-// PodStates lists the pods anew.
-func (c *Inside) PodStates(ctx context.Context) ([]PodState, error) { return c.ListPods(ctx, 0) }
-
 // ListPods returns pods that are at most maxAge old.
 func (c *Cluster) ListPods(ctx context.Context, maxAge time.Duration) ([]PodState, error) {
 	pods, err := c.list(ctx, maxAge)

@@ -167,18 +167,6 @@ type ManualSet struct {
 	Grouped bool
 }
 
-// ManualSets returns by name the StatefulSets with the update strategy OnDelete.
-func (c *Inside) ManualSets(ctx context.Context) (map[string]ManualSet, error) {
-	sets, err := c.StatefulSets(ctx, 0)
-	out := map[string]ManualSet{}
-	for name, s := range sets {
-		if s.Manual && s.Revision != "" {
-			out[name] = s.ManualSet
-		}
-	}
-	return out, err
-}
-
 // Evict asks for the eviction of a pod, but not of a successor with its name. All webhooks and its disruption budget
 // must agree. A pod that is gone already is no error.
 func (c *Inside) Evict(ctx context.Context, pod PodState) error {

@@ -131,9 +131,6 @@ func (b *Builder) Spans() int { return len(b.seen) }
 // Bytes returns the approximate size of the encoding.
 func (b *Builder) Bytes() int { return b.bytes }
 
-// Reset empties the Builder.
-func (b *Builder) Reset() { *b = Builder{key: b.key[:0]} }
-
 // Append appends the TracesData message. Groups are in the order of their selection,
 // spans in the order of their addition. Empty groups are omitted.
 func (b *Builder) Append(dst []byte) []byte {

@@ -17,7 +17,7 @@ const maxCorrected = 2 << 10
 
 // withCorrection replaces the suggestion of an error by the query that was probably meant.
 func withCorrection(query string, e *Error) *Error {
-	if e.Unsupported || len(query) > maxCorrected {
+	if len(query) > maxCorrected {
 		return e
 	}
 	c := &corrector{}

@@ -10,11 +10,10 @@ import (
 
 // Error is a mistake in a query (HTTP 400).
 type Error struct {
-	Line, Col   int // from 1; columns count characters
-	Message     string
-	Suggestion  string // what to write instead, or empty
-	Unsupported bool   // the grammar allows it, but the engine does not support it
-	text        string // the line of the query
+	Line, Col  int // from 1; columns count characters
+	Message    string
+	Suggestion string // what to write instead, or empty
+	text       string // the line of the query
 }
 
 // Error returns the position, the message and the suggestion in one line.

@@ -16,7 +16,7 @@ import (
 // describe translates a message and returns a line for each span: resource, attributes, status, flags and events.
 func describe(t *testing.T, f Format, message []byte) (lines string, skipped int) {
 	t.Helper()
-	otlp, left, err := New().TranslateSkipping(t.Context(), f, message, 1<<20)
+	otlp, left, err := New().Translate(t.Context(), f, message, 1<<20)
 	traces, err2 := new(ptrace.ProtoUnmarshaler).UnmarshalTraces(otlp)
 	if err := errors.Join(err, err2); err != nil {
 		t.Fatal(err)
@@ -48,9 +48,9 @@ map[service.name:shop] map[] Unset false ls | sort | uniqmap[] retrymap[n:2]
 	if got, skipped := describe(t, ZipkinJSON, []byte(message)); got != want || skipped != 1 {
 		t.Errorf("got %d skipped and\n%swant 1 and\n%s", skipped, got, want)
 	}
-	first, _, _ := New().TranslateSkipping(t.Context(), ZipkinJSON, []byte(message), 1<<20)
+	first, _, _ := New().Translate(t.Context(), ZipkinJSON, []byte(message), 1<<20)
 	for range 20 {
-		if again, _, _ := New().TranslateSkipping(t.Context(), ZipkinJSON, []byte(message), 1<<20); !bytes.Equal(first, again) {
+		if again, _, _ := New().Translate(t.Context(), ZipkinJSON, []byte(message), 1<<20); !bytes.Equal(first, again) {
 			t.Fatal("the same message gives different bytes")
 		}
 	}

@@ -8,7 +8,6 @@
 package translator
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -56,18 +55,11 @@ type spans struct {
 	elements func(span []byte) int                               // counts tags, logs and the like; nil if spans are small
 }
 
-// Translate is [Translator.TranslateSkipping] with an error for the first invalid span.
-func (t *Translator) Translate(ctx context.Context, f Format, message []byte, limit int) ([]byte, error) {
-	otlp, skipped, err := t.TranslateSkipping(ctx, f, message, limit)
-	if err = cmp.Or(err, skipped.First); err != nil {
-		return nil, err
-	}
-	return otlp, nil
-}
-
-// TranslateSkipping returns the spans of a message as an ExportTraceServiceRequest of at most limit bytes. It skips
+// Translate returns the spans of a message as an ExportTraceServiceRequest of at most limit bytes. It skips
 // and counts invalid spans, and fails if it cannot tell where they end.
-func (t *Translator) TranslateSkipping(ctx context.Context, f Format, message []byte, limit int) ([]byte, trace.Skipped, error) {
+func (t *Translator) Translate(
+	ctx context.Context, f Format, message []byte, limit int,
+) ([]byte, trace.Skipped, error) {
 	s, err := f(message)
 	if err != nil {
 		return nil, trace.Skipped{}, err

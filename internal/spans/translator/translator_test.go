@@ -2,6 +2,7 @@ package translator
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -117,7 +118,7 @@ func TestEveryFormat(t *testing.T) {
 	for _, n := range []int{0, 1, 10_000} {
 		for name, m := range encodings(t, n) {
 			t.Run(fmt.Sprintf("%d spans of %s", n, name), func(t *testing.T) {
-				otlp, err := New().Translate(t.Context(), m.format, m.message, 16<<20)
+				otlp, err := translateAll(t.Context(), New(), m.format, m.message, 16<<20)
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -168,7 +169,7 @@ func TestRepeatedMessageGivesSameBytes(t *testing.T) {
 	for name, m := range messages {
 		results := map[string]bool{}
 		for range 20 {
-			otlp, err := New().Translate(t.Context(), m.format, m.message, 16<<20)
+			otlp, err := translateAll(t.Context(), New(), m.format, m.message, 16<<20)
 			if err != nil {
 				t.Fatalf("%s: %v", name, err)
 			}
@@ -193,7 +194,7 @@ func TestLimits(t *testing.T) {
 		"process": {JaegerThrift, encodeThrift(t, binaryTo, batch.Write), 16 << 20},
 		"export":  {ZipkinJSON, encodings(t, 100)["zipkin v2 JSON"].message, 1000},
 	} {
-		if _, err := New().Translate(t.Context(), m.format, m.message, m.limit); !errors.Is(err, ErrTooLarge) {
+		if _, err := translateAll(t.Context(), New(), m.format, m.message, m.limit); !errors.Is(err, ErrTooLarge) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
@@ -204,7 +205,7 @@ func TestDamagedMessages(t *testing.T) {
 	for name, m := range encodings(t, 1) {
 		for i := range m.message {
 			for _, damaged := range [][]byte{m.message[:i], append(bytes.Clone(m.message[:i]), 0xff), append(bytes.Clone(m.message[:i]), m.message[:i]...)} {
-				_, err := New().Translate(t.Context(), m.format, damaged, 1<<20)
+				_, err := translateAll(t.Context(), New(), m.format, damaged, 1<<20)
 				if err != nil && !strings.Contains(strings.ToLower(err.Error()), strings.Fields(name)[0]) {
 					t.Fatalf("%s: %v", name, err)
 				}
@@ -221,7 +222,13 @@ func FuzzTranslate(f *testing.F) {
 	translator := New()
 	f.Fuzz(func(t *testing.T, message []byte) {
 		for _, format := range formats {
-			translator.Translate(t.Context(), format, message, 1<<20) //nolint:errcheck // must not panic or hang
+			translateAll(t.Context(), translator, format, message, 1<<20) //nolint:errcheck // must not panic or hang
 		}
 	})
+}
+
+// translateAll fails for the first invalid span.
+func translateAll(ctx context.Context, tr *Translator, f Format, message []byte, limit int) ([]byte, error) {
+	otlp, skipped, err := tr.Translate(ctx, f, message, limit)
+	return otlp, cmp.Or(err, skipped.First)
 }

@@ -79,7 +79,7 @@ func fromOTLPJSON(document []byte) Record {
 
 // translate adds the spans of a message to a record.
 func (d *decoder) translate(ctx context.Context, r *Record, format translator.Format, message []byte) {
-	otlp, skipped, err := d.translator.TranslateSkipping(ctx, format, message, trace.MaxBatchBytes)
+	otlp, skipped, err := d.translator.Translate(ctx, format, message, trace.MaxBatchBytes)
 	if err != nil {
 		r.Damage = err
 		return

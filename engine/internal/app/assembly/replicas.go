@@ -42,7 +42,7 @@ func (e *Engine) openIngester() error {
 		return err
 	}
 	r := e.newReplica(config.TargetIngester, e.cfg.Ingester.Recent, store, replica.Config{
-		Role: peer.RoleIngester, Placement: replica.NewPlacement(instance.Ring, nil),
+		Role: peer.RoleIngester, Placement: replica.NewPlacement(instance.Ring),
 		View: func() uint64 { return instance.Ring().OwnersHash() },
 	})
 	record := register.OwnConfig{Replica: r, Pushed: store, Done: shutdown.DrainedOf(instance)}
@@ -89,7 +89,7 @@ func (e *Engine) openLiveStore() error {
 	}
 	owners := livestore.NewOwners(owned.ID(), owned.Ring, instance.Ring)
 	r := e.newReplica(config.TargetLiveStore, e.cfg.LiveStore.Recent, store, replica.Config{
-		Role: peer.RoleLiveStore, Placement: replica.NewPlacement(owners.Ring, nil), Follower: follower,
+		Role: peer.RoleLiveStore, Placement: replica.NewPlacement(owners.Ring), Follower: follower,
 		View:     func() uint64 { return owned.Ring().OwnersHash() },
 		ViewTime: func() int64 { return owned.Ring().LastChange() },
 	})

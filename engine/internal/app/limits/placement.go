@@ -99,7 +99,7 @@ func (o *Overrides) ForReplica(role peer.Role) func() replica.Overrides {
 
 // ForQuerier returns the function with which a querier reads the rings and the overrides, each of them once.
 func (o *Overrides) ForQuerier(watched *rings.Replicas) func(tenantID string) querier.Placement {
-	shards := replica.NewPlacement(watched.Ingesters.Ring, nil)
+	shards := replica.NewPlacement(watched.Ingesters.Ring)
 	inBlocks := horizon.InBlocksOnAnyPath(o.process)
 	return func(tenantID string) querier.Placement {
 		p, ingesters := o.placing.Load(), watched.Ingesters.Ring()

@@ -173,25 +173,11 @@ func (d *Decoder) page(b []byte, want format.PageType, c *ChunkInfo, buf *[]byte
 
 // Dict decodes the string dictionary at the start of b. The result owns its memory.
 func (d *Decoder) Dict(k Kind, c *ChunkInfo, b []byte) (*Dict, error) {
-	return d.dictInto(new(Dict), k, c, b)
-}
-
-// BorrowDict is Dict without allocating: the result is valid until the decoder reads another page.
-func (d *Decoder) BorrowDict(k Kind, c *ChunkInfo, b []byte) (*Dict, error) {
-	out, err := d.dictInto(&Dict{Arena: d.buf, Offsets: d.places}, k, c, b)
-	if err == nil {
-		d.buf, d.places = out.Arena, out.Offsets
-	}
-	return out, err
-}
-
-// dictInto decodes a dictionary into the memory of out.
-func (d *Decoder) dictInto(out *Dict, k Kind, c *ChunkInfo, b []byte) (*Dict, error) {
-	h, body, err := d.dictBody(c, b, out.Arena)
+	h, body, err := d.dictBody(c, b)
 	if err != nil {
 		return nil, err
 	}
-	out.Arena, out.Offsets = body, slices.Grow(out.Offsets[:0], int(min(h.values, int64(len(body)/4)))+1)
+	out := &Dict{Arena: body, Offsets: make([]uint32, 0, min(h.values, int64(len(body)/4))+1)}
 	if k == Fixed16 {
 		if int64(len(body)) != 16*h.values {
 			return nil, damaged("dictionary of %d ids in %d bytes", h.values, len(body))
@@ -209,16 +195,16 @@ func (d *Decoder) dictInto(out *Dict, k Kind, c *ChunkInfo, b []byte) (*Dict, er
 	return out, nil
 }
 
-func (d *Decoder) dictBody(c *ChunkInfo, b, own []byte) (header, []byte, error) {
+func (d *Decoder) dictBody(c *ChunkInfo, b []byte) (header, []byte, error) {
 	if !c.HasDict() || int64(len(b)) < c.Data-c.Start {
 		return header{}, nil, damaged("no dictionary page")
 	}
-	h, body, _, err := d.page(b[:c.Data-c.Start], format.DictionaryPage, c, &own)
+	h, body, _, err := d.page(b[:c.Data-c.Start], format.DictionaryPage, c, new([]byte))
 	if err != nil {
 		return h, nil, fmt.Errorf("dictionary: %w", err)
 	}
 	if !c.compressed {
-		body = append(own[:0], body...)
+		body = slices.Clone(body)
 	}
 	return h, body, nil
 }
@@ -244,7 +230,7 @@ func splitPlain(d *Dict, body []byte, at, n int) (end int, ok bool) {
 
 // IntDict decodes the integer dictionary at the start of b.
 func (d *Decoder) IntDict(k Kind, c *ChunkInfo, b []byte) ([]int64, error) {
-	h, body, err := d.dictBody(c, b, nil)
+	h, body, err := d.dictBody(c, b)
 	if err != nil {
 		return nil, err
 	}
@@ -266,32 +252,18 @@ type Body struct {
 	data     []byte
 }
 
-// Size returns the number of bytes of the body.
-func (b *Body) Size() int { return len(b.data) }
-
-// Body decompresses the data page at the start of b. The result owns its memory.
-func (d *Decoder) Body(c *ChunkInfo, p PageInfo, b []byte) (Body, error) {
-	var own []byte
-	body, err := d.body(c, p, b, &own)
-	if err == nil && !c.compressed {
-		body.data = append([]byte(nil), body.data...)
-	}
-	return body, err
-}
-
-// BorrowBody is Body without a copy: the result is valid until the decoder reads
-// another page.
+// BorrowBody decompresses the data page at the start of b. The result is valid until the decoder reads another page.
 func (d *Decoder) BorrowBody(c *ChunkInfo, p PageInfo, b []byte) (*Body, error) {
-	body, err := d.body(c, p, b, &d.buf)
+	body, err := d.body(c, p, b)
 	d.borrowed = body
 	return &d.borrowed, err
 }
 
-func (d *Decoder) body(c *ChunkInfo, p PageInfo, b []byte, buf *[]byte) (Body, error) {
+func (d *Decoder) body(c *ChunkInfo, p PageInfo, b []byte) (Body, error) {
 	if len(b) < p.Size {
 		return Body{}, damaged("page is cut off")
 	}
-	h, data, _, err := d.page(b[:p.Size], format.DataPage, c, buf)
+	h, data, _, err := d.page(b[:p.Size], format.DataPage, c, &d.buf)
 	return Body{h.encoding, int(h.values), data}, err
 }
 
@@ -299,7 +271,7 @@ func (d *Decoder) body(c *ChunkInfo, p PageInfo, b []byte, buf *[]byte) (Body, e
 // is the size of the chunk's dictionary. Row numbers in v are relative to the
 // group.
 func (d *Decoder) Page(v *Values, l *Leaf, c *ChunkInfo, p PageInfo, b []byte, entries int) error {
-	body, err := d.body(c, p, b, &d.buf)
+	body, err := d.body(c, p, b)
 	if err != nil {
 		return err
 	}

@@ -69,16 +69,16 @@ func TestDecodeRows(t *testing.T) {
 				t.Fatal(err)
 			}
 			for _, p := range pages {
-				b, err := d.Body(c, p, file[p.At:])
+				b, err := new(Decoder).BorrowBody(c, p, file[p.At:])
 				if err != nil {
 					t.Fatal(err)
 				}
 				var whole Values
-				if err := d.Decode(&whole, l, c, p, &b, 1<<30); err != nil {
+				if err := d.Decode(&whole, l, c, p, b, 1<<30); err != nil {
 					t.Fatal(err)
 				}
 				for range 4 {
-					checkSelected(t, rng, l, c, p, &b, &whole)
+					checkSelected(t, rng, l, c, p, b, &whole)
 				}
 			}
 		}

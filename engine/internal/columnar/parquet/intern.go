@@ -40,21 +40,6 @@ func (t *Interner) Code(v []byte) uint32 {
 	}
 }
 
-// Find returns the code of v, or 0.
-func (t *Interner) Find(v []byte) uint32 {
-	if len(t.slots) == 0 {
-		return 0
-	}
-	tag, mask := tagOf(v), uint64(len(t.slots)-1)
-	for at := tag & mask; t.slots[at] != 0; at = (at + 1) & mask {
-		s := t.slots[at]
-		if s>>32 == tag && string(t.Entry(int(uint32(s))-1)) == string(v) {
-			return uint32(s)
-		}
-	}
-	return 0
-}
-
 // Add appends v without checking for duplicates. Code and Find do not find it, so Code may add it again.
 func (t *Interner) Add(v []byte) uint32 {
 	t.Append(v)

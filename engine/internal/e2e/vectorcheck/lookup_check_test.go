@@ -138,7 +138,6 @@ type lookupCase struct {
 	AllHealthy    []setJSON            `json:"get_all_healthy"`
 	ForOperation  []setJSON            `json:"get_replication_set_for_operation"`
 	Ownership     map[string]ownerPart `json:"ownership"`
-	TokenRanges   []rangesJSON         `json:"token_ranges"`
 	ShuffleShard  []shardJSON          `json:"shuffle_shard"`
 }
 
@@ -163,12 +162,6 @@ type setJSON struct {
 type ownerPart struct {
 	Tokens  uint64  `json:"tokens"`
 	Percent float64 `json:"percent"`
-}
-
-type rangesJSON struct {
-	Instance string   `json:"instance"`
-	Ranges   []uint32 `json:"ranges"`
-	Error    bool     `json:"error"`
 }
 
 type shardJSON struct {
@@ -200,7 +193,7 @@ func checkLookupRing(raw json.RawMessage) error {
 	r := ring.New(d, cfg)
 	now := time.Unix(c.Now, 0)
 	for _, check := range []func(*ring.Ring, time.Time) error{
-		c.checkGet, c.checkSets, c.checkOwnership, c.checkTokenRanges, c.checkShards,
+		c.checkGet, c.checkSets, c.checkOwnership, c.checkShards,
 	} {
 		if err := check(r, now); err != nil {
 			return err
@@ -299,27 +292,6 @@ func (w ownerPart) same(keys uint64, percent float64) error {
 		return fmt.Errorf("%d keys, %v %%; want %d, %v", keys, percent, w.Tokens, w.Percent)
 	}
 	return nil
-}
-
-func (c *lookupCase) checkTokenRanges(r *ring.Ring, _ time.Time) error {
-	for _, t := range c.TokenRanges {
-		ranges, err := r.TokenRanges(t.Instance)
-		if (err != nil) != t.Error {
-			return fmt.Errorf("token ranges of %s: error %v, want %v", t.Instance, err, t.Error)
-		}
-		if got := flatRanges(ranges); !slices.Equal(got, t.Ranges) {
-			return fmt.Errorf("token ranges of %s: %v, want %v", t.Instance, got, t.Ranges)
-		}
-	}
-	return nil
-}
-
-func flatRanges(ranges []ring.TokenRange) []uint32 {
-	var out []uint32
-	for _, r := range ranges {
-		out = append(out, r.First, r.Last)
-	}
-	return out
 }
 
 func (c *lookupCase) checkShards(r *ring.Ring, now time.Time) error {

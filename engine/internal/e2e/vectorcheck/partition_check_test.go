@@ -13,19 +13,18 @@ import (
 
 // partitionCase is a case of lookup_partition_ring.
 type partitionCase struct {
-	Now          int64                 `json:"now_unix"`
-	Proto        []byte                `json:"ring_proto_b64"`
-	Ring         partitionRingJSON     `json:"ring"`
-	ForKey       []partitionKeyJSON    `json:"active_partition_for_key"`
-	Ownership    map[string]ownerPart  `json:"ownership"`
-	ShuffleShard []partitionShardJSON  `json:"shuffle_shard"`
-	TokenRanges  []partitionRangesJSON `json:"token_ranges"`
-	Owners       map[string][]string   `json:"owners_by_partition"`
-	Active       []int32               `json:"active_partition_ids"`
-	Inactive     []int32               `json:"inactive_partition_ids"`
-	Pending      []int32               `json:"pending_partition_ids"`
-	Count        int                   `json:"partitions_count"`
-	MaxID        int32                 `json:"max_partition_id"`
+	Now          int64                `json:"now_unix"`
+	Proto        []byte               `json:"ring_proto_b64"`
+	Ring         partitionRingJSON    `json:"ring"`
+	ForKey       []partitionKeyJSON   `json:"active_partition_for_key"`
+	Ownership    map[string]ownerPart `json:"ownership"`
+	ShuffleShard []partitionShardJSON `json:"shuffle_shard"`
+	Owners       map[string][]string  `json:"owners_by_partition"`
+	Active       []int32              `json:"active_partition_ids"`
+	Inactive     []int32              `json:"inactive_partition_ids"`
+	Pending      []int32              `json:"pending_partition_ids"`
+	Count        int                  `json:"partitions_count"`
+	MaxID        int32                `json:"max_partition_id"`
 }
 
 type partitionKeyJSON struct {
@@ -38,11 +37,6 @@ type partitionShardJSON struct {
 	Size       int     `json:"size"`
 	Lookback   int64   `json:"lookback_seconds"`
 	Partitions []int32 `json:"partitions"`
-}
-
-type partitionRangesJSON struct {
-	Partition int32    `json:"partition"`
-	Ranges    []uint32 `json:"ranges"`
 }
 
 func checkLookupPartitionRing(raw json.RawMessage) error {
@@ -59,7 +53,7 @@ func checkLookupPartitionRing(raw json.RawMessage) error {
 	}
 	r := partition.New(d)
 	for _, check := range []func(*partition.Ring) error{
-		c.checkKeys, c.checkOwnership, c.checkShards, c.checkRanges, c.checkLists,
+		c.checkKeys, c.checkOwnership, c.checkShards, c.checkLists,
 	} {
 		if err := check(r); err != nil {
 			return err
@@ -101,15 +95,6 @@ func (c *partitionCase) checkShards(r *partition.Ring) error {
 		}
 		if !slices.Equal(got, s.Partitions) {
 			return fmt.Errorf("shuffle shard %q size %d lookback %d: %v, want %v", s.Identifier, s.Size, s.Lookback, got, s.Partitions)
-		}
-	}
-	return nil
-}
-
-func (c *partitionCase) checkRanges(r *partition.Ring) error {
-	for _, t := range c.TokenRanges {
-		if got := flatRanges(r.TokenRanges(t.Partition)); !slices.Equal(got, t.Ranges) {
-			return fmt.Errorf("token ranges of %d: %v, want %v", t.Partition, got, t.Ranges)
 		}
 	}
 	return nil

@@ -36,8 +36,6 @@ type Config struct {
 	ObservePeriod time.Duration
 	// MinReadyDuration delays readiness after the instance became ACTIVE.
 	MinReadyDuration time.Duration
-	// ReadinessCheckRing delays readiness until all other instances are ACTIVE and healthy, once.
-	ReadinessCheckRing bool
 	// UnregisterOnShutdown removes the entry at shutdown; otherwise it remains as LEAVING.
 	UnregisterOnShutdown bool
 	// AutoForget removes other instances without a heartbeat for this number of timeouts. Zero: never.

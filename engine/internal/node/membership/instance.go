@@ -27,7 +27,6 @@ type Instance struct {
 	requests   chan request
 	stopped    chan struct{} // closed by Run
 	unregister atomic.Bool
-	readyOnce  atomic.Bool // the instance was ready before
 	state      atomic.Pointer[instanceState]
 	marks      atomic.Pointer[map[uint64]uint64]
 	newMarks   chan struct{}

@@ -55,7 +55,7 @@ func (s *machineTeller) exec(cmd string, a args) string {
 	case "tokens":
 		return fmt.Sprint(s.m.tokens)
 	case "ready":
-		rule, detail := readiness(s.m, ring.New(s.d, s.cfg.Lookup), s.now, a.name(0) == "again")
+		rule, detail := readiness(s.m, ring.New(s.d, s.cfg.Lookup), s.now)
 		if rule == "" {
 			return "yes"
 		}
@@ -105,7 +105,6 @@ func configFrom(a args) Config {
 	cfg.JoinAfter = a.duration("join", 0)
 	cfg.ObservePeriod = a.duration("observe", 0)
 	cfg.MinReadyDuration = a.duration("minready", 0)
-	cfg.ReadinessCheckRing = a.flag("checkring", false)
 	cfg.AutoForget = a.num("forget", 0)
 	cfg.UnregisterOnShutdown = a.flag("unregister", true)
 	cfg.TokensFile = a.get("tokensfile", "")

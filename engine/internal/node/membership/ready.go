@@ -11,7 +11,7 @@ import (
 type NotReadyError struct {
 	Ring string
 	// Rule is the name of the rule: "registered", "active", "heartbeat", "same-address", "min-ready",
-	// "ring-healthy", "partition-exists", "partition-owned".
+	// "partition-exists", "partition-owned".
 	Rule   string
 	Detail string
 }
@@ -24,17 +24,15 @@ func (e *NotReadyError) Error() string {
 func (i *Instance) Ready() error {
 	m := i.state.Load()
 	now := time.Now()
-	rule, detail := readiness(*m, i.Ring(), now, i.readyOnce.Load())
+	rule, detail := readiness(*m, i.Ring(), now)
 	if rule != "" {
 		return &NotReadyError{Ring: i.cfg.Key, Rule: rule, Detail: detail}
 	}
-	i.readyOnce.Store(true)
 	return nil
 }
 
-// readiness returns the first rule that the instance does not fulfil. The health of other instances counts
-// only until the instance was ready once.
-func readiness(m instanceState, r *ring.Ring, now time.Time, readyOnce bool) (rule, detail string) {
+// readiness returns the first rule that the instance does not fulfil. The health of other instances does not count.
+func readiness(m instanceState, r *ring.Ring, now time.Time) (rule, detail string) {
 	timeout := m.cfg.Lookup.HeartbeatTimeout
 	switch {
 	case m.phase == phaseNew:
@@ -53,23 +51,6 @@ func readiness(m instanceState, r *ring.Ring, now time.Time, readyOnce bool) (ru
 	} else if mine.Addr != m.cfg.Addr {
 		return "same-address", fmt.Sprintf("the ring lists %s at %s, this process is %s: the id is used twice",
 			m.cfg.ID, mine.Addr, m.cfg.Addr)
-	}
-	if m.cfg.ReadinessCheckRing && !readyOnce {
-		return othersReady(m, r, now)
-	}
-	return "", ""
-}
-
-// othersReady returns the first instance, by id, that is not ACTIVE and healthy.
-func othersReady(m instanceState, r *ring.Ring, now time.Time) (rule, detail string) {
-	for _, inst := range r.Instances() {
-		if inst.State != ring.Active {
-			return "ring-healthy", fmt.Sprintf("%s is %s", inst.ID, inst.State)
-		}
-		if !inst.IsHealthy(ring.Reporting, m.cfg.Lookup.HeartbeatTimeout, now) {
-			return "ring-healthy", fmt.Sprintf("the last heartbeat of %s is %s old (to remove it: ringctl forget %s %s)",
-				inst.ID, now.Sub(time.Unix(inst.Timestamp, 0)).Truncate(time.Second), m.cfg.name(), inst.ID)
-		}
 	}
 	return "", ""
 }

@@ -34,9 +34,6 @@ func NewWatcher(key, name string, cfg ring.Config, store kv.Store, log *slog.Log
 // Ring returns the latest snapshot, never nil. It costs one atomic load.
 func (w *Watcher) Ring() *ring.Ring { return w.snap.Load() }
 
-// Key returns the ring's key in the store.
-func (w *Watcher) Key() string { return w.key }
-
 // Run watches the ring until ctx is done, and returns nil.
 func (w *Watcher) Run(ctx context.Context) error {
 	w.store.Watch(ctx, w.key, func(d *ring.Desc) bool {

@@ -101,7 +101,7 @@ func (s *Scan) computeNested(within columnar.Bitmap) (*nestedSet, error) {
 		}
 		m := len(rows)
 		left, right, up = slices.Grow(left[:0], m)[:m], slices.Grow(right[:0], m)[:m], slices.Grow(up[:0], m)[:m]
-		nest.NestServices(ids, parents, kinds, service, left, right, up)
+		nest.Nest(ids, parents, kinds, service, left, right, up)
 		for k, row := range rows {
 			n.left[row], n.right[row], n.parent[row] = uint32(left[k]), uint32(right[k]), uint32(up[k])
 		}

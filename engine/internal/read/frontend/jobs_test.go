@@ -359,8 +359,9 @@ func ringsOfOwners() *querier.Rings {
 	ingesters := ring.New(d, ring.Config{ReplicationFactor: 2, HeartbeatTimeout: time.Minute})
 	none, noPartitions := ring.New(ring.NewDesc(), ring.Config{}), partition.New(partition.NewDesc())
 	return &querier.Rings{
-		Ingesters: func(string) *ring.Ring { return ingesters }, LiveStores: func() *ring.Ring { return none },
-		Partitions: func() *partition.Ring { return noPartitions }, InPartitions: func(string) bool { return false },
+		Place: func(string) querier.Placement {
+			return querier.Placement{Ingesters: ingesters, Shard: ingesters, LiveStores: none, Partitions: noPartitions}
+		},
 		Sources: func(peer.Role, *query.Request) ([]columnar.Source, bool) { return nil, false }, Now: func() time.Time { return now },
 	}
 }

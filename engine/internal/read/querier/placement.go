@@ -37,20 +37,6 @@ type placed struct {
 	at Placement
 }
 
-func (r *Rings) place(tenantID string) Placement {
-	if r.Place != nil {
-		return r.Place(tenantID)
-	}
-	p := Placement{
-		Ingesters: r.Ingesters(""), Shard: r.Ingesters(tenantID), LiveStores: r.LiveStores(),
-		Partitions: r.Partitions(), InPartitions: r.InPartitions(tenantID),
-	}
-	if r.ShardSize != nil {
-		p.ShardSize = r.ShardSize(tenantID)
-	}
-	return p
-}
-
 // needs reports whether a result is partial without the replicas of a role, even if none of them says that it has spans
 // of the tenant.
 func (r *placed) needs(role peer.Role) bool {

@@ -10,7 +10,6 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/node/peer"
 	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/engine/internal/support/gap"
-	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
@@ -110,16 +109,7 @@ func countsSpans(q *query.Request) bool { return q.Search != nil || !q.WholeTrac
 
 // Rings plans queries by the rings. It implements [Planner].
 type Rings struct {
-	// Place returns the placement of a tenant. If it is set, it replaces the next five functions, which cannot be read
-	// in one step.
-	Place      func(tenantID string) Placement
-	Ingesters  func(tenantID string) *ring.Ring // that a tenant uses; all for ""
-	LiveStores func() *ring.Ring
-	Partitions func() *partition.Ring
-	// ShardSize returns the number of partitions that a tenant uses, 0 for all. Nil: all for every tenant.
-	ShardSize func(tenantID string) int
-	// InPartitions reports whether the spans of a tenant go to partitions, and not to ingesters.
-	InPartitions func(tenantID string) bool
+	Place func(tenantID string) Placement
 	// Sources returns the recent spans of a replica in this process; ok is false if there is none.
 	Sources func(role peer.Role, q *query.Request) (sources []columnar.Source, ok bool)
 	Addr    string // of this process in the rings
@@ -134,7 +124,7 @@ type Rings struct {
 // partition, other requests to all healthy replicas.
 func (r *Rings) Plan(q *query.Request, excluded Excluded) Plan {
 	var p Plan
-	now, one := r.Now(), &placed{r, r.place(q.Tenant)}
+	now, one := r.Now(), &placed{r, r.Place(q.Tenant)}
 	ingesters := one.planIngesters(&p, q, excluded, now)
 	liveStores := one.planLiveStores(&p, q, excluded, now)
 	if !one.needs(peer.RoleLiveStore) {

@@ -124,8 +124,11 @@ func TestOneReplicaConfirms(t *testing.T) {
 	search := &query.Request{Search: &search.Request{}, WholeTraces: true}
 	for _, role := range []peer.Role{peer.RoleIngester, peer.RoleLiveStore} {
 		rings := &Rings{
-			Ingesters: func(string) *ring.Ring { return members }, LiveStores: func() *ring.Ring { return members }, Partitions: func() *partition.Ring { return owners },
-			InPartitions: func(string) bool { return role == peer.RoleLiveStore }, Zone: "a", Now: func() time.Time { return now },
+			Place: func(string) Placement {
+				return Placement{Ingesters: members, Shard: members, LiveStores: members, Partitions: owners,
+					InPartitions: role == peer.RoleLiveStore}
+			},
+			Zone: "a", Now: func() time.Time { return now },
 		}
 		for _, tt := range []struct {
 			q      *query.Request

@@ -247,8 +247,9 @@ func TestCountsComeFromConfirmedReplicas(t *testing.T) {
 	ingesters := ring.New(d, ring.Config{ReplicationFactor: 3, HeartbeatTimeout: time.Minute})
 	none, noPartitions := ring.New(ring.NewDesc(), ring.Config{}), partition.New(&partition.Desc{})
 	rings := &Rings{
-		Ingesters: func(string) *ring.Ring { return ingesters }, LiveStores: func() *ring.Ring { return none },
-		Partitions: func() *partition.Ring { return noPartitions }, InPartitions: func(string) bool { return false },
+		Place: func(string) Placement {
+			return Placement{Ingesters: ingesters, Shard: ingesters, LiveStores: none, Partitions: noPartitions}
+		},
 		Sources: func(peer.Role, *query.Request) ([]columnar.Source, bool) { return nil, false }, Now: func() time.Time { return now },
 	}
 	behind := "still copying spans"
@@ -428,10 +429,12 @@ func TestGapNamesUnhealthyReplicas(t *testing.T) {
 			ingesters, liveStores, partitions = none, three, partition.New(parts)
 		}
 		rings := &Rings{
-			Ingesters: func(string) *ring.Ring { return ingesters }, LiveStores: func() *ring.Ring { return liveStores },
-			Partitions: func() *partition.Ring { return partitions }, Now: func() time.Time { return now },
-			InPartitions: func(string) bool { return inPartitions },
-			Sources:      func(peer.Role, *query.Request) ([]columnar.Source, bool) { return nil, false },
+			Place: func(string) Placement {
+				return Placement{Ingesters: ingesters, Shard: ingesters, LiveStores: liveStores, Partitions: partitions,
+					InPartitions: inPartitions}
+			},
+			Now:     func() time.Time { return now },
+			Sources: func(peer.Role, *query.Request) ([]columnar.Source, bool) { return nil, false },
 		}
 		for want, errs := range map[string]map[string]error{
 			"": nil,

@@ -47,7 +47,7 @@ func TestInactivePartitionRefusesSpans(t *testing.T) {
 	now := time.Unix(1_800_000_000, 0)
 	o := &owned{since: now}
 	empty := ring.New(ring.NewDesc(), ring.Config{})
-	cfg := replica.Config{Placement: replica.NewPlacement(func() *ring.Ring { return empty }, nil), Threads: 1, Now: time.Now}
+	cfg := replica.Config{Placement: replica.NewPlacement(func() *ring.Ring { return empty }), Threads: 1, Now: time.Now}
 	l := New(replica.New(cfg, store, nil, nil, slog.New(slog.DiscardHandler), nil), o, func() time.Time { return now })
 	for n, tt := range []struct {
 		name  string

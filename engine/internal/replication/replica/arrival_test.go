@@ -46,7 +46,7 @@ func newSlowPush(t *testing.T) *slowPush {
 		store, err := recent.Open(recent.Config{Dir: t.TempDir(), Now: p.now}, log, nil)
 		p.must(err)
 		t.Cleanup(func() { p.must(store.Close()) })
-		placement := NewPlacement(func() *ring.Ring { return current }, nil)
+		placement := NewPlacement(func() *ring.Ring { return current })
 		cfg := Config{ID: id, Placement: placement, BlocksAfter: time.Hour, Now: p.now}
 		peers[id] = New(cfg, store, nil, peers, log, nil)
 	}

@@ -48,7 +48,7 @@ func (g *growingRing) join(id string) {
 		g.t.Fatal(err)
 	}
 	g.t.Cleanup(func() { _ = store.Close() })
-	placement := NewPlacement(func() *ring.Ring { return g.current }, nil)
+	placement := NewPlacement(func() *ring.Ring { return g.current })
 	cfg := Config{ID: id, Placement: placement, BlocksAfter: time.Hour, Now: g.now}
 	g.directPeers[id] = New(cfg, store, nil, g, log, nil)
 }

@@ -58,7 +58,7 @@ func newUploading(t *testing.T, rng *rand.Rand, ids ...string) *uploading {
 		if err != nil {
 			t.Fatal(err)
 		}
-		cfg := Config{ID: id, Placement: NewPlacement(c.current, nil), BlocksAfter: time.Minute, Threads: 1, Now: time.Now}
+		cfg := Config{ID: id, Placement: NewPlacement(c.current), BlocksAfter: time.Minute, Threads: 1, Now: time.Now}
 		c.peers[id] = New(cfg, store, querytest.Blocks(ownFirst{c, id}.Open), c.peers, slog.New(slog.DiscardHandler), nil)
 	}
 	c.peers.run(t)

@@ -101,7 +101,7 @@ func (f *fleet) publish() {
 func (f *fleet) start(id string) {
 	m := f.members[id]
 	r := replica.NewReconciler(replica.Config{
-		ID: id, BlocksAfter: time.Hour, Placement: replica.NewPlacement(f.ring.Load, nil),
+		ID: id, BlocksAfter: time.Hour, Placement: replica.NewPlacement(f.ring.Load),
 		Now: func() time.Time { return time.Now().Add(time.Duration(m.skew.Load())) },
 	}, m.store, f)
 	ctx, stop := context.WithCancel(f.t.Context())

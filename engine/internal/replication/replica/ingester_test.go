@@ -37,7 +37,7 @@ func TestOnlyLeftIngestersRefuseSpans(t *testing.T) {
 	}
 	defer store.Close()
 	empty := ring.New(ring.NewDesc(), ring.Config{})
-	cfg := Config{Placement: NewPlacement(func() *ring.Ring { return empty }, nil), Threads: 1, Now: time.Now}
+	cfg := Config{Placement: NewPlacement(func() *ring.Ring { return empty }), Threads: 1, Now: time.Now}
 	var state instance
 	i := NewIngester(New(cfg, store, nil, nil, slog.New(slog.DiscardHandler), nil), &state)
 	for n, s := range []ring.State{ring.Pending, ring.Joining, ring.Active, ring.Leaving, ring.Left} {

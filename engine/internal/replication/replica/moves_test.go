@@ -80,8 +80,10 @@ func (m *movingRing) join(id string, token uint32, shardSize int) {
 		m.t.Fatal(err)
 	}
 	m.t.Cleanup(func() { _ = store.Close() })
-	placement := NewPlacement(func() *ring.Ring { return m.current }, func(string) int { return shardSize })
-	m.directPeers[id] = New(Config{ID: id, Placement: placement, BlocksAfter: time.Hour, Now: time.Now}, store, nil, m, log, nil)
+	placement := NewPlacement(func() *ring.Ring { return m.current })
+	sizes := func() Overrides { return Overrides{ShardSize: func(string) int { return shardSize }} }
+	cfg := Config{ID: id, Placement: placement, Overrides: sizes, BlocksAfter: time.Hour, Now: time.Now}
+	m.directPeers[id] = New(cfg, store, nil, m, log, nil)
 }
 
 func (m *movingRing) edit(id string, f func(*ring.Instance)) {
@@ -106,7 +108,8 @@ func (m *movingRing) exchange() {
 
 // owner returns the replica of a trace.
 func (m *movingRing) owner(id trace.ID) *Replica {
-	return m.directPeers[m.directPeers["a"].cfg.Placement.Of("t").Owner(trace.Token("t", id)).ID]
+	placed := m.directPeers["a"].cfg.snapshot()
+	return m.directPeers[placed.of("t").Owner(trace.Token("t", id)).ID]
 }
 
 // TestShardsFollowMovedTokens moves tokens at random. That also changes shards of replicas that gain no key of the whole ring.

@@ -8,8 +8,7 @@ import (
 
 // Placement finds the replicas that hold the spans of a tenant. Safe for concurrent use.
 type Placement struct {
-	ring      func() *ring.Ring
-	shardSize func(tenantID string) int
+	ring func() *ring.Ring
 
 	mu     sync.Mutex
 	shards map[string]shard
@@ -21,28 +20,15 @@ type shard struct {
 	ring *ring.Ring
 }
 
-// NewPlacement creates the placement in a ring. shardSize returns the number of instances that a tenant uses, 0 for all; nil
-// means all for every tenant.
-func NewPlacement(current func() *ring.Ring, shardSize func(tenantID string) int) *Placement {
-	return &Placement{ring: current, shardSize: shardSize, shards: map[string]shard{}}
+// NewPlacement creates the placement in a ring.
+func NewPlacement(current func() *ring.Ring) *Placement {
+	return &Placement{ring: current, shards: map[string]shard{}}
 }
 
 // Ring returns the ring of all replicas.
 func (p *Placement) Ring() *ring.Ring { return p.ring() }
 
-// Of returns the ring of the replicas that own the spans of a tenant, which are not read-only. For "" it returns all.
-func (p *Placement) Of(tenantID string) *ring.Ring {
-	base := p.ring()
-	if tenantID == "" {
-		return base
-	}
-	if p.shardSize == nil {
-		return base.Writable()
-	}
-	return p.Shard(base, tenantID, p.shardSize(tenantID))
-}
-
-// Shard is [Placement.Of] for a ring and a size that the caller has read already.
+// Shard returns the replicas of base that own the spans of a tenant, which are not read-only. A size of 0 means all.
 func (p *Placement) Shard(base *ring.Ring, tenantID string, size int) *ring.Ring {
 	if size <= 0 {
 		return base.Writable()

@@ -66,13 +66,8 @@ type Config struct {
 	Follower        Follower      // nil without a span log
 	View            func() uint64 // identifies the ring that queriers use to find the replicas, see [query.Request]
 	ViewTime        func() int64  // see [query.Request]; nil without partitions
-	// Overrides returns the present settings of tenants. If it is set, it replaces Shards, Receives and the shard sizes
-	// of Placement, which cannot be read in one step.
+	// Overrides returns the present settings of tenants. Nil means that every tenant uses all replicas.
 	Overrides func() Overrides
-	// Shards identifies the sizes of all tenants' shards by a number other than 0; nil if they never change.
-	Shards func() uint64
-	// Receives reports whether distributors send the spans of a tenant to replicas of this role; nil: of every tenant.
-	Receives func(tenantID string) bool
 	// Admit returns the error that refuses all pushes of a tenant, if any. It may be nil.
 	Admit func(tenantID string) error
 	// Excluded returns an error while another installation uses the bucket, whose recent spans no query here finds. It

@@ -68,7 +68,8 @@ func open(t *testing.T, rf int, ids ...string) directPeers {
 		if err != nil {
 			t.Fatal(err)
 		}
-		cfg := Config{ID: id, Placement: NewPlacement(func() *ring.Ring { return r }, nil), BlocksAfter: time.Minute, Threads: 1, Now: time.Now}
+		cfg := Config{ID: id, Placement: NewPlacement(func() *ring.Ring { return r }), BlocksAfter: time.Minute, Threads: 1,
+			Now: time.Now}
 		peers[id] = New(cfg, store, nil, peers, slog.New(slog.DiscardHandler), nil)
 	}
 	return peers

@@ -109,8 +109,9 @@ func (c *restarting) start(id string) {
 	if err != nil {
 		c.t.Fatal(err)
 	}
-	placement := NewPlacement(c.current, func(string) int { return c.shardSize })
-	p.Replica = New(Config{ID: id, Placement: placement, BlocksAfter: time.Hour, Now: time.Now}, store, nil, c, log, nil)
+	sizes := func() Overrides { return Overrides{ShardSize: func(string) int { return c.shardSize }} }
+	cfg := Config{ID: id, Placement: NewPlacement(c.current), Overrides: sizes, BlocksAfter: time.Hour, Now: time.Now}
+	p.Replica = New(cfg, store, nil, c, log, nil)
 	c.mu.Lock()
 	c.processes[id] = p
 	c.mu.Unlock()

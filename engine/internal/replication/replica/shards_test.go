@@ -18,11 +18,15 @@ func TestNewOwnersOfAShardCountEarlierSpans(t *testing.T) {
 			own := new(atomic.Int64)
 			own.Store(1)
 			sizes[r] = own
-			r.cfg.Placement.shardSize = func(string) int { return int(own.Load()) }
-			r.Reconciler.cfg.Shards = func() uint64 { return uint64(own.Load()) + 1 }
+			r.cfg.Overrides = func() Overrides {
+				size := own.Load()
+				return Overrides{Shards: uint64(size) + 1, ShardSize: func(string) int { return int(size) }}
+			}
+			r.Reconciler.cfg.Overrides = r.cfg.Overrides
 		}
 		former, next := peers["a"], peers["b"]
-		if _, ok := next.cfg.Placement.Of("t").InstanceByID("b"); ok {
+		placed := next.cfg.snapshot()
+		if _, ok := placed.of("t").InstanceByID("b"); ok {
 			former, next = next, former
 		}
 		gained, want := ownedBy(next.cfg.ID, next.cfg.Placement.Ring()), 0.0

@@ -247,7 +247,7 @@ func (n *node) start() {
 		ringNow = livestore.NewOwners(n.partition, func() *partition.Ring { return n.now().partitions },
 			func() *ring.Ring { return n.now().liveStores }).Ring
 	}
-	cfg.Placement = replica.NewPlacement(ringNow, nil)
+	cfg.Placement = replica.NewPlacement(ringNow)
 	n.s.mu.Lock()
 	n.s.setState(n, ring.Active)
 	n.s.publish(n)

@@ -43,11 +43,6 @@ func (c *Config) snapshot() snapshot {
 	s := snapshot{ring: c.Placement.Ring(), cache: c.Placement}
 	if c.Overrides != nil {
 		s.Overrides = c.Overrides()
-		return s
-	}
-	s.ShardSize, s.Receives = c.Placement.shardSize, c.Receives
-	if c.Shards != nil {
-		s.Shards = c.Shards()
 	}
 	return s
 }

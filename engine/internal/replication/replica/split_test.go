@@ -99,9 +99,11 @@ func newSplitCluster(t *testing.T, seed int64) *splitCluster {
 	liveStores := ring.New(instances, ring.Config{ReplicationFactor: 1, HeartbeatTimeout: time.Minute})
 	none, owned := ring.New(ring.NewDesc(), ring.Config{}), partition.New(partitions)
 	c.rings = querier.Rings{
-		Ingesters: func(string) *ring.Ring { return none }, LiveStores: func() *ring.Ring { return liveStores },
-		Partitions: func() *partition.Ring { return owned }, InPartitions: func(string) bool { return true },
-		ShardSize: func(string) int { return int(seed % 2) }, Lookback: time.Hour, Now: func() time.Time { return now },
+		Place: func(string) querier.Placement {
+			return querier.Placement{Ingesters: none, Shard: none, LiveStores: liveStores, Partitions: owned,
+				InPartitions: true, ShardSize: int(seed % 2)}
+		},
+		Lookback: time.Hour, Now: func() time.Time { return now },
 	}
 	return c
 }

@@ -77,7 +77,7 @@ func (u *upgrade) start(id string) {
 	}
 	owners := ring.New(d, ring.Config{ReplicationFactor: 3})
 	r := New(Config{
-		ID: id, Placement: NewPlacement(func() *ring.Ring { return owners }, nil),
+		ID: id, Placement: NewPlacement(func() *ring.Ring { return owners }),
 		BlocksAfter: 11 * time.Minute, Threads: 1, Now: time.Now,
 	}, store, nil, u, log, nil)
 	u.replicas.Store(id, r)

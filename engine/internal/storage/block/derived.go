@@ -78,7 +78,8 @@ func (f *derivedColumns) add(id trace.ID, row int, spans []spanInfo) {
 	if f.spans = spans; f.service == nil {
 		f.service = func(i int) uint32 { return f.spans[i].service }
 	}
-	f.nester.NestServices(f.ids[base:f.n], f.parents[base:f.n], f.kinds, f.service, f.left[base:f.n], f.right[base:f.n], f.parent[base:f.n])
+	f.nester.Nest(f.ids[base:f.n], f.parents[base:f.n], f.kinds, f.service, f.left[base:f.n], f.right[base:f.n],
+		f.parent[base:f.n])
 	f.traces = append(f.traces, t)
 }
 

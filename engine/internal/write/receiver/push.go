@@ -79,7 +79,7 @@ func (r *Receiver) translate(ctx context.Context, tenantID string, f translator.
 	if err := g.reserve(ctx, len(message)); err != nil {
 		return Outcome{}, status.Error(codes.Unavailable, err.Error())
 	}
-	otlp, skipped, err := r.translator.TranslateSkipping(ctx, f, message, r.cfg.largest())
+	otlp, skipped, err := r.translator.Translate(ctx, f, message, r.cfg.largest())
 	switch {
 	case err != nil && ctx.Err() != nil:
 		return Outcome{}, status.FromContextError(ctx.Err()).Err()
