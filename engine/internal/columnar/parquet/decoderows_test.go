@@ -69,7 +69,7 @@ func TestDecodeRows(t *testing.T) {
 				t.Fatal(err)
 			}
 			for _, p := range pages {
-				b, err := new(Decoder).BorrowBody(c, p, file[p.At:])
+				b, err := d.BorrowBody(c, p, file[p.At:])
 				if err != nil {
 					t.Fatal(err)
 				}
