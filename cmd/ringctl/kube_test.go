@@ -270,10 +270,15 @@ data:
   tempod.yaml: |
     server: {http_listen_address: 0.0.0.0}
     memberlist: {cluster_label: release.tracing, join_members: [dns+gossip.tracing.svc.cluster.local:7946]}
+    tls: {trusted_network: true}
+    storage: {trace: {backend: local, local: {path: /bucket}}}
     ingester:
-      flush_all_on_shutdown: true
       lifecycler: {unregister_on_shutdown: false, ring: {heartbeat_period: 1s, heartbeat_timeout: 10s}}
-    live_store: {flush_all_on_shutdown: true}
+---
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {name: bucket} # a directory that all nodes of the test cluster share
+spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
 ---
 apiVersion: v1
 kind: Service
@@ -298,8 +303,14 @@ spec:
           args: [--config.file=/config/tempod.yaml, --data.dir=/data]
           ports: [{name: http, containerPort: 3200}, {name: gossip, containerPort: 7946}]
           readinessProbe: {httpGet: {path: /ready, port: 3200}, periodSeconds: 1}
-          volumeMounts: [{name: config, mountPath: /config}, {name: data, mountPath: /data}]
-      volumes: [{name: config, configMap: {name: tempod}}, {name: data, emptyDir: {}}]
+          volumeMounts:
+            - {name: config, mountPath: /config}
+            - {name: data, mountPath: /data}
+            - {name: bucket, mountPath: /bucket}
+      volumes:
+        - {name: config, configMap: {name: tempod}}
+        - {name: data, emptyDir: {}}
+        - {name: bucket, persistentVolumeClaim: {claimName: bucket}}
 `
 
 const podManifest = `
