@@ -1,6 +1,7 @@
 package assembly
 
 import (
+	"context"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -45,8 +46,11 @@ func TestEveryRouteNeedsTheTokenOfItsTenant(t *testing.T) {
 	}
 	e.cfg.MultiTenant = true
 	h := e.api().Handler()
+	// The process does not run, so its replica would wait for the check of the bucket as long as a request lasts.
+	ended, end := context.WithCancel(t.Context())
+	end()
 	code := func(path, token, orgID string) int {
-		r, w := httptest.NewRequest(http.MethodGet, path, http.NoBody), httptest.NewRecorder()
+		r, w := httptest.NewRequestWithContext(ended, http.MethodGet, path, http.NoBody), httptest.NewRecorder()
 		r.Header.Set("X-Scope-OrgID", orgID)
 		if token != "" {
 			r.Header.Set("Authorization", "Bearer "+token)
