@@ -138,7 +138,7 @@ func build(name, version, arch, binary string) (v1.Image, error) {
 	}
 	var env []string
 	if name == server {
-		// Nothing outside a container reaches its loopback. Who reaches its ports is decided where it is started.
+		// Nothing outside a container reaches its loopback. The command that starts it decides which ports to publish.
 		env = []string{"TEMPOD_DATA_DIR=/var/tempo", "TEMPOD_LISTEN_ADDRESS=0.0.0.0"}
 	}
 	return mutate.ConfigFile(image, &v1.ConfigFile{

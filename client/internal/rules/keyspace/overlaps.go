@@ -17,7 +17,7 @@ func (c *CopyCounts) Add(healthy int, keys uint64) {
 type Overlap struct {
 	// Peers store some of its keys. The failure of one of Critical would break the quorum of further keys.
 	Peers, Critical BitSet
-	// Copies are those of its keys at present.
+	// Copies counts the present copies of its keys.
 	Copies CopyCounts
 	// Lost is the number of its keys that have no quorum without it.
 	Lost uint64

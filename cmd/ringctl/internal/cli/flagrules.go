@@ -106,7 +106,7 @@ func CheckFlagUse(c *cobra.Command) error {
 	return nil
 }
 
-// timeoutWarning explains --timeout to a user who may take it for the limit of a long command; otherwise it is "".
+// timeoutWarning returns a warning if --timeout could be mistaken for the limit of a long command, and otherwise "".
 func timeoutWarning(c *cobra.Command) string {
 	for limit := range strings.FieldsSeq("max follow for") {
 		f := c.Flags().Lookup(limit)

@@ -1,4 +1,4 @@
-// Package kafka connects a process to the topic of the Kafka write path, and decides who reads which partition.
+// Package kafka connects a process to the topic of the Kafka write path, and assigns the partitions to their readers.
 package kafka
 
 import (

@@ -75,7 +75,7 @@ type verdict struct {
 var errUndecided = errors.New("checking that no other installation uses the bucket")
 
 const (
-	// firstCheckTimeout is the time after which a process serves although a slow bucket has not shown who uses it.
+	// firstCheckTimeout limits how long a slow bucket can delay the start. The process then serves without the check.
 	firstCheckTimeout = 10 * time.Second
 	// A process that serves checks again after pauses that grow from minPause to maxPause. They stay below
 	// doubtPause while the bucket fails, or while a stranger may still give a sign of life.
@@ -179,8 +179,8 @@ func (o *Occupancy) awaitTurn(ctx context.Context) *verdict {
 	return nil
 }
 
-// Run checks who uses the bucket, and responds to knocks, until ctx ends. It then removes the sign of the process, so
-// it must end after the last upload.
+// Run looks for other installations on the bucket, and responds to knocks, until ctx ends. It then removes the sign of
+// the process, so it must end after the last upload.
 func (o *Occupancy) Run(ctx context.Context) error {
 	var background sync.WaitGroup
 	if o.name != "" {

@@ -54,7 +54,8 @@ func signName(file string, self Sign) string {
 	return fmt.Sprintf("%s%x", signPrefix, sum[:8])
 }
 
-// readSign returns the sign in an object. A damaged one belongs to a stranger, who repairs it at the next knock.
+// readSign returns the sign in an object. A damaged sign counts as the sign of another installation. If its writer is
+// running, the writer repairs it at the next knock.
 func (o *Occupancy) readSign(ctx context.Context, name string) (s Sign, _ error) {
 	text, err := bucket.ReadAll(ctx, o.cfg.Bucket, name, maxObject)
 	if err != nil && !errors.Is(err, bucket.ErrTooLarge) {

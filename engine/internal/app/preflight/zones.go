@@ -6,7 +6,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/app/config"
 )
 
-// WarnExcludedZones tells where the setting takes effect, in a process that only reads the ring.
+// WarnExcludedZones warns on a distributor that excluded_zones takes effect only when the ingesters have it.
 func WarnExcludedZones(cfg *config.Config, log *slog.Logger) {
 	zones := config.ExcludedZones(cfg)
 	if len(zones) > 0 && !cfg.Has(config.TargetIngester) && cfg.Has(config.TargetDistributor) {

@@ -46,7 +46,7 @@ type Worker interface {
 	MaintenanceFails() bool
 }
 
-// Bucket knows who else works on the bucket.
+// Bucket reports on the other processes that use the bucket.
 type Bucket interface {
 	// LastBackup returns the start of the last complete backup. It is zero before the first attempt, and the start of
 	// Unix time if all attempts have failed.

@@ -108,7 +108,7 @@ func (a API) withViewer(next http.Handler) http.Handler {
 func withVisibleTenant(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		v, id := ViewerOf(r.Context()), tenantOfPath(r)
-		// The asterisk is also a valid name of a tenant, who must not pass for all of them.
+		// The asterisk is also a valid name of a tenant. That tenant must not get the data of all tenants.
 		if id == "" || v.SeesAll() || (id != everyTenant && v.Sees(id)) {
 			next.ServeHTTP(w, r)
 			return

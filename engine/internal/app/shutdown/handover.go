@@ -45,7 +45,7 @@ type LiveStore struct {
 	IsUnused func() bool
 	// Flush uploads the spans that were pushed to the live-store.
 	Flush func(context.Context) error
-	// Kafka is nil without the Kafka write path. KafkaIsDefault tells whether it is the default write path.
+	// Kafka is nil without the Kafka write path. KafkaIsDefault is true if Kafka is the default write path.
 	Kafka          *spanlog.Client
 	KafkaIsDefault bool
 	// VisibleAfter is the time after which every querier reads a block that was uploaded.

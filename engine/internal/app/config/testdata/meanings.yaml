@@ -8,7 +8,7 @@ config.Config:
 config.InstanceConfig:
   id: The name of this process in its rings; by default the host name.
 config.ServerConfig:
-  http_listen_address: Host of the HTTP API; by default that of --listen.address, or else all interfaces in a cluster and loopback outside one.
+  http_listen_address: Host of the HTTP API; by default the value of --listen.address, or else all interfaces in a cluster and loopback outside one.
   http_listen_port: Port of the HTTP API; 0 takes a free one.
   grpc_listen_address: Host of the gRPC port; by default all interfaces in a cluster, otherwise loopback.
   grpc_listen_port: Port for other nodes and for streaming queries; 0 takes a free one.
@@ -36,7 +36,7 @@ config.MemoryConfig:
   automemlimit_enabled: Derive the soft memory limit from the cgroup's limit.
   automemlimit_ratio: The share of the cgroup's limit that becomes the soft limit.
 config.EndpointConfig:
-  endpoint: The host:port to listen on; the host auto is that of --listen.address, or else all interfaces in a cluster and loopback outside one.
+  endpoint: The host:port to listen on; the host auto means the value of --listen.address, or else all interfaces in a cluster and loopback outside one.
 receiver.CORS:
   allowed_origins: Origins of the pages that may send spans; an asterisk matches any text.
   allowed_headers: Request headers that pages may send in addition to the usual ones.
