@@ -2,6 +2,7 @@ package interop
 
 import (
 	"context"
+	"crypto/tls"
 	"fmt"
 	"log/slog"
 	"maps"
@@ -16,6 +17,7 @@ import (
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	pki "github.com/ringctl/ringctl/internal/support/security"
+	secure "github.com/ringctl/ringctl/internal/support/security"
 )
 
 const (
@@ -262,10 +264,7 @@ func partitions(t *testing.T, p *peer, theirs []string, ours []*member) {
 func observe(t *testing.T, p *peer, s security, files gossip.TLS, addr string, o *member) {
 	d := gossip.Dialer{Label: s.label}
 	if s.tls {
-		var err error
-		if d.TLS, err = files.Load(); err != nil {
-			t.Fatal(err)
-		}
+		d.TLS = loadTLS(t, files)
 	}
 	view, err := d.Pull(t.Context(), addr)
 	if err != nil {
@@ -351,4 +350,15 @@ func certificates(t *testing.T) gossip.TLS {
 		t.Fatal(err)
 	}
 	return gossip.TLS{CertPath: c.CertPath, KeyPath: c.KeyPath, CAPath: c.CAPath, ServerName: c.ServerName}
+}
+
+// loadTLS returns the configuration with which a client dials the nodes that use these files.
+func loadTLS(t *testing.T, files gossip.TLS) *tls.Config {
+	t.Helper()
+	keys, err := secure.Open(secure.Config{CertPath: files.CertPath, KeyPath: files.KeyPath, CAPath: files.CAPath,
+		ServerName: files.ServerName, Anonymous: !files.ClientAuth}, slog.Default())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return keys.Nodes()
 }

@@ -172,10 +172,7 @@ func (f *fleet) shows(t *testing.T, ids ...string) {
 // mutual TLS.
 func TestRingctlForgetsAtDskit(t *testing.T) {
 	files := certificates(t)
-	conf, err := files.Load()
-	if err != nil {
-		t.Fatal(err)
-	}
+	conf := loadTLS(t, files)
 	withTLS := []string{"--label", "prod", "--tls-ca", files.CAPath, "--tls-cert", files.CertPath, "--tls-key", files.KeyPath, "--tls-server-name", files.ServerName}
 	cases := map[string]struct {
 		start  request
