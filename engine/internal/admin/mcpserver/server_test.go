@@ -90,6 +90,7 @@ func TestTools(t *testing.T) {
 		{"traceql-metrics-range", with(map[string]any{"query": "{} | rate()"}), "GET /api/metrics/query_range tenant=team-a q={} | rate() start=1767323045 end=1767326645"},
 		{"get-trace", map[string]any{"trace_id": "0a"}, "GET /api/v2/traces/0a tenant=team-a q="},
 		{"get-attribute-names", nil, "GET /api/v2/search/tags tenant=team-a q="},
+		{"get-attribute-names", with(map[string]any{}), "search/tags tenant=team-a q= start=1767323045 end=1767326645"},
 		{"get-attribute-values", map[string]any{"name": "span.a/b", "filter-query": "{ name = `x` }"}, "GET /api/v2/search/tag/span.a%2Fb/values tenant=team-a q={ name = `x` }"},
 		{"traceql-search", map[string]any{"query": "{}", "environment": "a"}, `resource.deployment.environment = "a"`},
 		{"get-attribute-names", map[string]any{"namespace": "a"}, `resource.k8s.namespace.name = "a"`},

@@ -103,19 +103,21 @@ var queryTools = []tool{
 	{name: "get-attribute-names", about: "List the attributes that spans have and that queries can use",
 		args: []argument{
 			{name: "scope", about: "Only attributes of this scope: span, resource, event, link or instrumentation"},
-			environmentArgument, namespaceArgument},
+			startArgument, endArgument, environmentArgument, namespaceArgument},
 		narrow: "List one scope with the argument scope.",
-		kind:   "attribute-names", encoding: "json", version: "2", request: func(args map[string]string, _ time.Time) (string, error) {
-			return "/api/v2/search/tags?" + url.Values{"scope": {args["scope"]}}.Encode(), nil
+		kind:   "attribute-names", encoding: "json", version: "2",
+		request: func(args map[string]string, now time.Time) (string, error) {
+			return tagRequest("/api/v2/search/tags", url.Values{"scope": {args["scope"]}}, args, now)
 		}},
 	{name: "get-attribute-values", about: "List the values of an attribute, for example all services with resource.service.name",
 		args: []argument{
 			{name: "name", about: "Attribute with its scope, for example span.http.request.method", required: true},
 			{name: "filter-query", about: "Only values of spans that match this TraceQL filter, for example { resource.service.name = \"checkout\" }"},
-			environmentArgument, namespaceArgument,
+			startArgument, endArgument, environmentArgument, namespaceArgument,
 		},
 		narrow: "Select spans with the argument filter-query.",
-		kind:   "attribute-values", encoding: "json", version: "2", request: func(args map[string]string, _ time.Time) (string, error) {
+		kind:   "attribute-values", encoding: "json", version: "2",
+		request: func(args map[string]string, now time.Time) (string, error) {
 			filter := url.Values{}
 			if q := args["filter-query"]; q != "" {
 				if _, err := traceql.Parse(q); err != nil {
@@ -123,7 +125,7 @@ var queryTools = []tool{
 				}
 				filter.Set("q", q)
 			}
-			return "/api/v2/search/tag/" + url.PathEscape(args["name"]) + "/values?" + filter.Encode(), nil
+			return tagRequest("/api/v2/search/tag/"+url.PathEscape(args["name"])+"/values", filter, args, now)
 		}},
 }
 
@@ -143,17 +145,31 @@ func search(path string, metrics bool) func(map[string]string, time.Time) (strin
 		case !metrics && q.Metric != nil:
 			return "", errors.New("this is a metrics query; use the tool traceql-metrics-instant or traceql-metrics-range")
 		}
-		end, err := moment(args["end"], now)
-		if err != nil {
-			return "", err
-		}
-		start, err := moment(args["start"], end.Add(-time.Hour))
-		if err != nil {
-			return "", err
-		}
-		return path + "?" + url.Values{"q": {args["query"]},
-			"start": {strconv.FormatInt(start.Unix(), 10)}, "end": {strconv.FormatInt(end.Unix(), 10)}}.Encode(), nil
+		return inRange(path, url.Values{"q": {args["query"]}}, args, now)
 	}
+}
+
+// inRange returns a request with some parameters and the time range of the arguments.
+func inRange(path string, params url.Values, args map[string]string, now time.Time) (string, error) {
+	end, err := moment(args["end"], now)
+	if err != nil {
+		return "", err
+	}
+	start, err := moment(args["start"], end.Add(-time.Hour))
+	if err != nil {
+		return "", err
+	}
+	params.Set("start", strconv.FormatInt(start.Unix(), 10))
+	params.Set("end", strconv.FormatInt(end.Unix(), 10))
+	return path + "?" + params.Encode(), nil
+}
+
+// tagRequest returns the request for a list of tags or values. Without a time range, the API chooses one.
+func tagRequest(path string, params url.Values, args map[string]string, now time.Time) (string, error) {
+	if args["start"] == "" && args["end"] == "" {
+		return path + "?" + params.Encode(), nil
+	}
+	return inRange(path, params, args, now)
 }
 
 func moment(text string, otherwise time.Time) (time.Time, error) {

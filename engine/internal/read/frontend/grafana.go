@@ -9,14 +9,10 @@ import (
 	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
-// isGrafana reports whether a User-Agent is the one that Grafana sends by default.
-func isGrafana(userAgent string) bool {
-	return strings.HasPrefix(userAgent, "Grafana/") || strings.HasPrefix(userAgent, "Grafana ")
-}
-
 // unifyTypes turns all values of an attribute into text if they are not all strings, all numbers or all booleans.
 // Grafana's data source makes one typed column of each attribute in a search result, and fails on a value of another
-// type. A status code that is 200 in one service and "200" in another is enough for that.
+// type. A status code that is 200 in one service and "200" in another is enough for that. Its requests look like
+// those of any other program, so every client gets these types.
 func unifyTypes(traces []search.Trace) {
 	kinds, mixed := map[string]trace.ValueKind{}, map[string]bool{}
 	eachAttributeList(traces, func(attrs *[]eval.Attribute) {

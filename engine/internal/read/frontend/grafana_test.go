@@ -19,8 +19,6 @@ import (
 	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
-const grafanaAgent = "Grafana/13.0.1"
-
 // everyKindOfValue returns random traces, and a trace whose attribute a has the values that these lack.
 func everyKindOfValue(seed int64) [][]byte {
 	var b trace.Builder
@@ -65,7 +63,7 @@ func columnTypes(r *tempopb.SearchResponse) map[string]map[string]bool {
 func asGrafana(t *testing.T, api http.Handler, path, q string, into proto.Message) bool {
 	t.Helper()
 	path = fmt.Sprintf("%s?start=%d&end=%d&q=%s", path, querytest.Epoch/1e9, querytest.Epoch/1e9+3600, url.QueryEscape(q))
-	w := call(api, http.MethodGet, path, "User-Agent", grafanaAgent)
+	w := call(api, http.MethodGet, path)
 	if w.Code == http.StatusBadRequest {
 		return false
 	}
@@ -156,12 +154,9 @@ func TestGrafanaCanReadGeneratedSeries(t *testing.T) {
 	}
 }
 
-func TestOnlyGrafanaGetsMixedValuesAsText(t *testing.T) {
-	api := tagMux(t, tagSpans)
-	for agent, want := range map[string]bool{grafanaAgent: false, "curl/8": true} {
-		body := call(api, http.MethodGet, "/api/search?q={}|select(.code)", "User-Agent", agent).Body.String()
-		if strings.Contains(body, `{"intValue":"200"}`) != want || !strings.Contains(body, `{"stringValue":"200"}`) {
-			t.Errorf("%s: got %s, want the text 200, and the number too: %t", agent, body, want)
-		}
+func TestMixedValuesComeAsText(t *testing.T) {
+	body := call(tagMux(t, tagSpans), http.MethodGet, "/api/search?q={}|select(.code)").Body.String()
+	if strings.Contains(body, `{"intValue":"200"}`) || !strings.Contains(body, `{"stringValue":"200"}`) {
+		t.Errorf("got %s, want the text 200, and no number", body)
 	}
 }

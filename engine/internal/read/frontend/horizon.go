@@ -7,7 +7,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/support/gap"
 )
 
-// completionRange limits the tag lookups of Grafana's editor that have no time range.
+// completionRange limits the tag lookups that have no time range.
 const completionRange = time.Hour
 
 // horizon bounds the age of the blocks that a request without a start reads. The zero value is no bound.
@@ -16,13 +16,13 @@ type horizon struct {
 	by   rangeLimit
 }
 
-// boundOpenRange sets the horizon of a search or tag lookup that has no start. Such a request covers all stored data,
-// unless the operator has limited the range of searches, or it comes from Grafana's editor. The editor sends several
-// lookups for each completion, and Tempo answers them from recent data alone.
+// boundOpenRange sets the horizon of a search or tag lookup that has no start. Such a search covers all stored data,
+// unless the operator has limited the range of searches. A tag lookup covers less, because editors send several for
+// each completion, and Tempo answers them from recent data alone.
 func (s *session) boundOpenRange(w timeRange, completion bool) {
 	limit := s.limits.chosenSearch
 	if completion {
-		limit = limit.stricter(rangeLimit{completionRange, "completion in Grafana"})
+		limit = limit.stricter(rangeLimit{completionRange, "add start or since"})
 	}
 	if w.start != 0 || limit.longest == 0 {
 		return

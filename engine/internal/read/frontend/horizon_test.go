@@ -32,22 +32,19 @@ func TestRequestsWithoutAStart(t *testing.T) {
 	}
 	byDefault, set := Config{MaxSearch: 5 * time.Hour}, Config{MaxSearch: 5 * time.Hour, MaxSearchIsChosen: true}
 	for _, tt := range []struct {
-		cfg         Config
-		path, agent string
-		blocks      int
-		mark        string
+		cfg    Config
+		path   string
+		blocks int
+		mark   string
 	}{
-		{byDefault, values + "limit=5000", "curl/8", 10, ""},
-		{byDefault, searchAll, grafanaAgent, 10, ""},
-		{byDefault, values + "start=1", grafanaAgent, 10, ""},
-		{byDefault, values, grafanaAgent, 1, "9 blocks older than 1h0m0s"},
-		{byDefault, names, "Grafana tempo/13.1.0", 1, "completion in Grafana"},
-		{byDefault, values + "tag=name", "a proxy", 1, "completion in Grafana"},
-		{set, searchAll, "curl/8", 5, "5 blocks older than 5h0m0s, because the request has no start (query_frontend.max_d"},
-		{set, names, "curl/8", 5, "query_frontend.max_duration"},
-		{set, "/api/v2/traces/7", grafanaAgent, 10, ""},
-		{Config{MaxSearchIsChosen: true}, searchAll, "curl/8", 10, ""},
-		{Config{MaxSearch: time.Hour, Limits: ofTenant}, values, "curl/8", 3, "read.max_search_duration"},
+		{byDefault, searchAll, 10, ""},
+		{byDefault, values + "start=1", 10, ""},
+		{byDefault, values, 1, "9 blocks older than 1h0m0s"},
+		{byDefault, names, 1, "add start or since"},
+		{set, searchAll, 5, "5 blocks older than 5h0m0s, because the request has no start (query_frontend.max_d"},
+		{set, "/api/v2/traces/7", 10, ""},
+		{Config{MaxSearchIsChosen: true}, searchAll, 10, ""},
+		{Config{MaxSearch: time.Hour, Limits: ofTenant}, searchAll, 3, "read.max_search_duration"},
 	} {
 		s, read := &stub{addrs: []string{"q1"}, blocks: hoursAgo(10)}, 0
 		s.run = func(_ context.Context, _ string, job *query.Job) (*query.Response, error) {
@@ -55,12 +52,12 @@ func TestRequestsWithoutAStart(t *testing.T) {
 			return job.EmptyResponse(), nil
 		}
 		tt.cfg.RefusePartial = true
-		w := call(mux(s, tt.cfg), http.MethodGet, tt.path, "User-Agent", tt.agent)
+		w := call(mux(s, tt.cfg), http.MethodGet, tt.path)
 		mark := w.Header().Get("Warning")
 		marked := strings.Contains(mark, tt.mark) && (mark == "") == (tt.mark == "")
 		if w.Code != http.StatusOK || read != tt.blocks || !marked {
-			t.Errorf("%s from %s: got status %d, %d blocks and the mark %q; want 200, %d and %q",
-				tt.path, tt.agent, w.Code, read, mark, tt.blocks, tt.mark)
+			t.Errorf("%s: got status %d, %d blocks and the mark %q; want 200, %d and %q",
+				tt.path, w.Code, read, mark, tt.blocks, tt.mark)
 		}
 	}
 }
@@ -88,8 +85,7 @@ func BenchmarkFirstTagLookup(b *testing.B) {
 		api := mux(s, Config{})
 		b.Run(fmt.Sprint("hours=", hours), func(b *testing.B) {
 			for b.Loop() {
-				w := call(api, http.MethodGet, `/api/v2/search/tag/name/values?q={resource.service.name="shop"}`,
-					"User-Agent", grafanaAgent)
+				w := call(api, http.MethodGet, `/api/v2/search/tag/name/values?q={resource.service.name="shop"}`)
 				if !strings.Contains(w.Body.String(), "op 4") {
 					b.Fatalf("got %d %s, want the name op 4", w.Code, w.Body)
 				}

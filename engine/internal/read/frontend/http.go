@@ -61,8 +61,6 @@ func (f *Frontend) handler(op string, handle endpoint) http.Handler {
 			if err := s.choosePartial(cmp.Or(r.URL.Query().Get(partialParam), r.Header.Get(partialHeader))); err != nil {
 				return err
 			}
-			// Grafana also repeats the name of a tag in a parameter, which survives a proxy that replaces the header.
-			s.fromGrafana = isGrafana(r.UserAgent()) || (op == "metadata" && r.URL.Query().Has("tag"))
 			return handle(s, out, r)
 		})
 		switch {

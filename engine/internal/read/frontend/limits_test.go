@@ -86,7 +86,8 @@ func TestTagLimits(t *testing.T) {
 			}
 			return &query.Response{Tags: &tags.Result{}, TagValues: &tags.ValuesResult{}, Search: &search.Result{}}, nil
 		}}
-		w := call(mux(s, Config{MultiTenant: true, Limits: byTenant(read)}), http.MethodGet, tt.path, "X-Scope-OrgID", tt.tenants)
+		api := mux(s, Config{MultiTenant: true, Limits: byTenant(read)})
+		w := call(api, http.MethodGet, tt.path+"?start=1&end=2", "X-Scope-OrgID", tt.tenants)
 		said := strings.Contains(w.Header().Get("Warning"), "1 older blocks (read.max_blocks_per_tag_values_query)")
 		if w.Code != 200 || !slices.Equal(blocks, tt.blocks) || bytes != tt.bytes || said != tt.partial {
 			t.Errorf("%s of %s: %d, blocks %v, %d bytes\n%s", tt.path, tt.tenants, w.Code, blocks, bytes, w.Body)

@@ -117,7 +117,11 @@ func TestPartialResultsAreRefused(t *testing.T) {
 			{"lenient", "false", "true", http.StatusServiceUnavailable},
 			{"a", "maybe", "", http.StatusBadRequest},
 		} {
-			w := call(mux, http.MethodGet, path+"?q="+q+"&partial="+c.param, "X-Scope-OrgID", c.tenants, partialHeader, c.header)
+			target := path + "?q=" + q + "&partial=" + c.param
+			if strings.Contains(path, "/tag") {
+				target += "&start=1"
+			}
+			w := call(mux, http.MethodGet, target, "X-Scope-OrgID", c.tenants, partialHeader, c.header)
 			named := strings.Contains(w.Body.String()+w.Header().Get("Warning"), "block b3")
 			if w.Code != c.want || !named && c.want != http.StatusBadRequest {
 				t.Errorf("%s with %+v: status %d, %.200s; want %d and the missing block", path, c, w.Code, w.Body, c.want)

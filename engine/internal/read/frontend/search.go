@@ -39,9 +39,7 @@ func (s *session) serveSearch(w *response, r *http.Request) error {
 	if !p.Has(cursorParam) { // clients of Tempo refuse a response with an unknown field
 		found.nextCursor = ""
 	}
-	if s.fromGrafana {
-		unifyTypes(found.Search.Traces)
-	}
+	unifyTypes(found.Search.Traces)
 	s.warn(w, found.missing())
 	return encodeSearch(s.jsonStream(w), found, s.limits.padTraceIDs)
 }

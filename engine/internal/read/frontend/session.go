@@ -27,7 +27,6 @@ type session struct {
 	refusePartial bool // a result that lacks data is an error
 	chosePartial  bool // the client has set refusePartial
 	cutsTrace     bool // a trace over the limit of its size is cut instead of refused
-	fromGrafana   bool
 	horizon       horizon
 
 	text   string // of the query, for the log

@@ -48,7 +48,6 @@ func (q streamingQuerier) stream(ctx context.Context, op string, handle func(*se
 		if err := s.choosePartial(header(partialHeader)); err != nil {
 			return err
 		}
-		s.fromGrafana = isGrafana(header("user-agent"))
 		return handle(s)
 	})
 	if err == nil {
@@ -265,7 +264,7 @@ func (q streamingQuerier) MetricsQueryRange(r *tempopb.QueryRangeRequest, stream
 // MetricsQueryInstant implements tempopb.StreamingQuerierServer.
 func (q streamingQuerier) MetricsQueryInstant(r *tempopb.QueryInstantRequest, stream grpc.ServerStreamingServer[tempopb.QueryInstantResponse]) error {
 	return q.metrics(stream.Context(), metrics.Request{Query: r.GetQuery(), Instant: true}, r.GetStart(), r.GetEnd(), func(m *metricsResult) error {
-		return stream.Send(m.instantMessage())
+		return stream.Send(m.instantMessage()) // in one piece, because Grafana shows only the last message
 	})
 }
 
