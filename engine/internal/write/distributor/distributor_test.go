@@ -275,6 +275,14 @@ func TestLimits(t *testing.T) {
 	}
 }
 
+func TestRateOfZeroGrantsNoBurst(t *testing.T) {
+	l := tenant.DefaultLimits()
+	l.Ingestion.RateLimitBytes = 0
+	if err := new(rateLimiter).allow(epoch, "t", l, 1, 1); err == nil {
+		t.Error("got no error for the first byte, want a refusal")
+	}
+}
+
 // Buckets that are full again are removed, so that the map does not grow with the
 // number of tenants ever seen.
 func TestFullBucketsAreRemoved(t *testing.T) {

@@ -62,6 +62,9 @@ func (r *rateLimiter) allow(now time.Time, tenantID string, l tenant.Limits, siz
 	if rate < 0 {
 		return nil
 	}
+	if rate == 0 { // the burst must not apply, because each distributor would grant it again at every start
+		return fmt.Errorf("RATE_LIMITED: tenant %s may send no spans, because ingestion.rate_limit_bytes is 0", tenantID)
+	}
 	if l.Ingestion.RateStrategy == tenant.RateGlobal {
 		rate /= float64(distributors)
 	}
