@@ -73,10 +73,10 @@ func Open(cfg Config, w Writer, log *slog.Logger, reg prometheus.Registerer) (*G
 	}
 	for _, f := range files {
 		final, ok := durable.Unfinished(f.Name())
-		if ok && strings.HasSuffix(final, savedSuffix) && os.Remove(filepath.Join(cfg.Dir, f.Name())) == nil {
+		if _, isOwn := tenantOfFile(final); ok && isOwn && os.Remove(filepath.Join(cfg.Dir, f.Name())) == nil {
 			continue
 		}
-		id, ok := strings.CutSuffix(f.Name(), savedSuffix)
+		id, ok := tenantOfFile(f.Name())
 		if !ok || tenant.Valid(id) != nil || !f.Type().IsRegular() {
 			log.Warn(
 				"skipped a file or directory that does not hold a tenant's counters", "path", filepath.Join(cfg.Dir, f.Name()))
@@ -93,6 +93,12 @@ func Open(cfg Config, w Writer, log *slog.Logger, reg prometheus.Registerer) (*G
 var ErrStopped = status.Error(codes.Unavailable, "the metrics-generator is stopping")
 
 const savedSuffix = ".series"
+
+// tenantOfFile returns the tenant of a file with counters or with waiting spans.
+func tenantOfFile(name string) (tenantID string, ok bool) {
+	suffix := filepath.Ext(name)
+	return strings.TrimSuffix(name, suffix), suffix == savedSuffix || suffix == waitingSuffix
+}
 
 func (g *Generator) savedPath(tenantID string) string {
 	return filepath.Join(g.cfg.Dir, tenantID+savedSuffix)
@@ -195,7 +201,7 @@ func (g *Generator) stop() error {
 			i.mu.Lock()
 			i.stopped = true
 			i.mu.Unlock()
-			errs[n] = i.collect(time.Now(), true)
+			errs[n] = errors.Join(i.collect(time.Now(), true), i.saveWaiting())
 			return nil
 		})
 	}

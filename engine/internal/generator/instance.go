@@ -58,6 +58,9 @@ func newInstance(g *Generator, tenantID string) *instance {
 	i.registry.Restore(saved)
 	i.configure(time.Now())
 	i.registry.Restore(nil)
+	if err := i.restoreWaiting(time.Now()); err != nil {
+		g.log.Error("saved spans are unreadable, the service graph misses their requests", "tenant", tenantID, "err", err)
+	}
 	if len(saved) > 0 {
 		i.sent = time.Now() // restored series are not new
 	}
