@@ -47,7 +47,7 @@ func (d *documents) next(ctx context.Context) (Record, bool) {
 		return d.skipDamage(ErrFormat, d.line), true
 	}
 	var document json.RawMessage
-	err := json.NewDecoder(io.NewSectionReader(d.in, 0, trace.MaxBatchBytes)).Decode(&document)
+	err := json.NewDecoder(io.LimitReader(&textCutter{in: d.in}, trace.MaxBatchBytes)).Decode(&document)
 	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
 		before := d.in.peek(int(syntax.Offset) - 1)
 		if syntax.Offset > 0 && bytes.ContainsAny(d.in.peek(int(syntax.Offset))[len(before):], "\r\n") {

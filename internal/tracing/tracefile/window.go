@@ -68,13 +68,3 @@ func (w *window) Read(p []byte) (int, error) {
 	w.drop(n)
 	return n, nil
 }
-
-// ReadAt implements [io.ReaderAt] for the bytes that are not consumed.
-func (w *window) ReadAt(p []byte, at int64) (int, error) {
-	ahead := w.peek(int(at) + len(p))
-	n := copy(p, ahead[min(int(at), len(ahead)):])
-	if n < len(p) {
-		return n, io.EOF
-	}
-	return n, nil
-}
