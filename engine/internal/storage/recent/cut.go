@@ -144,7 +144,7 @@ func (s *Store) moveHead(t *tenantState, id block.ID, held []trace.ID, after uin
 		t.head = newHead()
 	}
 	t.head.spare = old.spare // for the traces that are held back
-	t.earlier = t.earlier.after(old, held, s.cfg.Limits(t.id).Traces > 0, s.liveSince(), int64(s.cfg.HoldBack))
+	t.earlier = t.earlier.after(old, held, s.cfg.Limits(t.id), s.liveSince(), s.cfg.Now().UnixNano())
 	clear(t.heldBack)
 	if len(held) > 0 {
 		otlp, err := c.holdBack(held)

@@ -29,7 +29,6 @@ type head struct {
 	rows    int
 	trace   []uint32
 	ids     []trace.ID
-	came    []int64 // first arrival of each trace, Unix ns
 	touched []int64 // last arrival of each trace, Unix ns
 	sizes   []int64 // bytes of the spans of each trace
 	largest int64   // of sizes
@@ -115,7 +114,7 @@ func newHead() *head {
 func (h *head) reset() {
 	h.rows, h.bytes, h.summary, h.largest, h.marks, h.latest = 0, 0, headSummary{}, 0, h.marks[:0], 0
 	h.columnBytes = columnBytes{}
-	h.trace, h.ids, h.came, h.touched, h.sizes = h.trace[:0], h.ids[:0], h.came[:0], h.touched[:0], h.sizes[:0]
+	h.trace, h.ids, h.touched, h.sizes = h.trace[:0], h.ids[:0], h.touched[:0], h.sizes[:0]
 	clear(h.slots)
 	for _, s := range []*[]int64{&h.start, &h.duration, &h.span, &h.parent} {
 		*s = (*s)[:0]
@@ -293,7 +292,7 @@ func (h *head) traceNumber(id trace.ID, now int64) uint32 {
 		n := h.slots[at]
 		if n == 0 {
 			h.ids = append(h.ids, id)
-			h.came, h.touched, h.sizes = append(h.came, now), append(h.touched, now), append(h.sizes, 0)
+			h.touched, h.sizes = append(h.touched, now), append(h.sizes, 0)
 			h.slots[at] = uint32(len(h.ids))
 			return uint32(len(h.ids) - 1)
 		}

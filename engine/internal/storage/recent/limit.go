@@ -15,9 +15,8 @@ type Limits struct {
 	// Traces bounds the live traces. A trace is live while it gets spans, and for
 	// Config.HoldBack after the last one.
 	Traces int
-	// TraceBytes bounds the spans of a trace, until they are in a block and, if the
-	// trace is live then, beyond that. Of a trace with less than 64 KiB at that moment
-	// the earlier spans may be forgotten.
+	// TraceBytes bounds the spans of a trace, in all blocks together. A trace starts from zero after a pause: see
+	// [liveTraces.after].
 	TraceBytes int64
 }
 
@@ -80,7 +79,7 @@ func (s *Store) applyLimits(t *tenantState, otlp []byte, spans int) ([]byte, *Re
 	if err := b.Reset(otlp); err != nil {
 		return nil, nil, err
 	}
-	refused, keep := t.checkLimits(l, b, s.liveSince(), int64(s.cfg.HoldBack))
+	refused, keep := t.checkLimits(l, b, s.liveSince(), s.cfg.Now().UnixNano())
 	if refused == nil {
 		return otlp, nil, nil
 	}
@@ -103,9 +102,8 @@ func (t *tenantState) fitsLimits(l Limits, bytes, spans int, since int64) bool {
 }
 
 // checkLimits checks each trace of an export. It returns those refused, nil for
-// none, and which to keep. Traces that got a span since a time are live; hold is
-// how long a trace stays live.
-func (t *tenantState) checkLimits(l Limits, b *trace.Batch, since, hold int64) (refused *RefusedError, keep []bool) {
+// none, and which to keep. Traces that got a span since a time are live.
+func (t *tenantState) checkLimits(l Limits, b *trace.Batch, since, now int64) (refused *RefusedError, keep []bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	live := 0
@@ -116,10 +114,11 @@ func (t *tenantState) checkLimits(l Limits, b *trace.Batch, since, hold int64) (
 	keep = make([]bool, b.Traces())
 	for i := range keep {
 		id := b.TraceID(i)
-		size, last := t.sizeOf(id, since, hold)
+		size, last := t.sizeOf(id)
 		switch {
 		case l.TraceBytes > 0 && size+int64(b.TraceBytes(i)) > l.TraceBytes:
 			e.TooLarge = append(e.TooLarge, id)
+			t.earlier.noteRefusal(id, now)
 			continue
 		case l.Traces > 0 && last <= since && live >= l.Traces:
 			e.TooMany = append(e.TooMany, id)
@@ -136,11 +135,12 @@ func (t *tenantState) checkLimits(l Limits, b *trace.Batch, since, hold int64) (
 }
 
 // sizeOf returns the size of a trace and the time of its last span.
-func (t *tenantState) sizeOf(id trace.ID, since, hold int64) (size, last int64) {
+func (t *tenantState) sizeOf(id trace.ID) (size, last int64) {
+	before := t.earlier.traces[id]
 	if no, ok := t.head.findTrace(id); ok {
-		return t.earlier.bytesOf(id, t.head.came[no]-hold) + t.head.sizes[no], t.head.touched[no]
+		return before.bytes + t.head.sizes[no], t.head.touched[no]
 	}
-	return t.earlier.bytesOf(id, since), t.earlier.traces[id].last
+	return before.bytes, before.last
 }
 
 // mostLiveTraces returns an upper bound of liveTraces without visiting the traces. A head has those of minutes, which
@@ -173,11 +173,12 @@ func (t *tenantState) liveTraces(since int64) int {
 	return n
 }
 
-// liveTraces remembers live traces whose spans have left the head.
+// liveTraces remembers traces whose spans have left the head, for their number and their sizes.
 type liveTraces struct {
 	traces  map[trace.ID]liveTrace
 	largest int64
 	last    int64 // the latest of all traces
+	sent    int64 // the same, with refused spans
 }
 
 // unlessIdle returns all traces, or nil if none of them got a span since a time.
@@ -188,34 +189,40 @@ func (m liveTraces) unlessIdle(since int64) map[trace.ID]liveTrace {
 	return m.traces
 }
 
-type liveTrace struct{ bytes, last int64 }
+// liveTrace has the size of a trace, the time of its last stored span, and the time of its last span of any kind.
+type liveTrace struct{ bytes, last, sent int64 }
 
-// notable is the size from which a trace is remembered for its size alone. There
-// are never many of them.
-const notable = 64 << 10
+const (
+	// notable is the size from which a trace is remembered during a pause. There are never many of them.
+	notable = 64 << 10
+	// longestPause is the time without spans after which a notable trace is forgotten too.
+	longestPause = int64(time.Hour)
+)
 
-// bytesOf returns the bytes of a trace in earlier heads if it got a span since a
-// time. Otherwise it starts anew.
-func (m liveTraces) bytesOf(id trace.ID, since int64) int64 {
-	if p := m.traces[id]; p.last > since {
-		return p.bytes
+// noteRefusal keeps the size of a trace in memory for as long as its sender goes on.
+func (m *liveTraces) noteRefusal(id trace.ID, now int64) {
+	if p, ok := m.traces[id]; ok {
+		p.sent, m.sent = now, now
+		m.traces[id] = p
 	}
-	return 0
 }
 
-// after returns what to remember when a head is cut. With all, every live trace is
-// remembered, for the number of them. The spans of traces that were held back count
-// in the next head.
-func (m liveTraces) after(h *head, held []trace.ID, all bool, since, hold int64) liveTraces {
+// after returns what to remember when a head is cut. The number of traces needs the live ones. The sizes need every
+// trace of the head, however small, or a trace that grows slowly would start from zero in each block. So a size is
+// forgotten only when a whole head has had no span of the trace. The spans of traces that were held back count in the
+// next head.
+func (m liveTraces) after(h *head, held []trace.ID, l Limits, since, now int64) liveTraces {
 	out := liveTraces{traces: map[trace.ID]liveTrace{}}
-	note := func(id trace.ID, p liveTrace) {
-		if p.last > since && (all || p.bytes >= notable) {
-			out.traces[id], out.largest, out.last = p, max(out.largest, p.bytes), max(out.last, p.last)
+	note := func(id trace.ID, p liveTrace, inHead bool) {
+		isLarge := p.bytes >= notable && now-p.sent < longestPause
+		if (l.Traces > 0 && p.last > since) || (l.TraceBytes > 0 && (inHead || isLarge || p.sent > since)) {
+			out.traces[id], out.largest = p, max(out.largest, p.bytes)
+			out.last, out.sent = max(out.last, p.last), max(out.sent, p.sent)
 		}
 	}
 	for id, p := range m.traces {
 		if _, again := h.findTrace(id); !again {
-			note(id, p)
+			note(id, p, false)
 		}
 	}
 	stays := make(map[trace.ID]bool, len(held))
@@ -223,11 +230,15 @@ func (m liveTraces) after(h *head, held []trace.ID, all bool, since, hold int64)
 		stays[id] = true
 	}
 	for no, id := range h.ids {
-		p := liveTrace{m.bytesOf(id, h.came[no]-hold), h.touched[no]}
+		before := m.traces[id]
+		p := liveTrace{before.bytes, h.touched[no], max(before.sent, h.touched[no])}
 		if !stays[id] {
 			p.bytes += h.sizes[no]
 		}
-		note(id, p)
+		note(id, p, true)
 	}
 	return out
 }
+
+// isIdle reports whether none of the traces has had a span for longestPause.
+func (m liveTraces) isIdle(now int64) bool { return len(m.traces) == 0 || now-m.sent >= longestPause }

@@ -207,8 +207,9 @@ func TestLimitsProperties(t *testing.T) {
 	for seed := range testsize.Of(uint64(30)) {
 		rng := rand.New(rand.NewPCG(seed, 5))
 		w := newLimited(t, Limits{Traces: 1 + rng.IntN(8), TraceBytes: int64(500 + rng.IntN(3000))})
-		// Bytes in the head, and in earlier ones: those count as long as the trace lives.
+		// Bytes in the head, and in earlier ones: those count until the trace has paused for a whole head.
 		head, past, last := map[trace.ID]int64{}, map[trace.ID]int64{}, map[trace.ID]time.Time{}
+		sent := map[trace.ID]time.Time{}
 		alive := func(id trace.ID) bool {
 			at, ok := last[id]
 			return ok && w.now.Sub(at) < 5*time.Second
@@ -217,6 +218,11 @@ func TestLimitsProperties(t *testing.T) {
 			switch rng.IntN(12) {
 			case 0:
 				w.do([]string{"cut"})
+				for id := range past {
+					if len(head) > 0 && head[id] == 0 && w.now.Sub(sent[id]) >= 5*time.Second {
+						delete(past, id)
+					}
+				}
 				for id, n := range head {
 					past[id] += n
 				}
@@ -249,14 +255,14 @@ func TestLimitsProperties(t *testing.T) {
 			}
 			for i := range b.Traces() {
 				id := b.TraceID(i)
-				if head[id] == 0 && !alive(id) {
-					past[id] = 0
-				}
 				size := head[id] + past[id]
 				large := size+int64(b.TraceBytes(i)) > w.limits.TraceBytes
 				many := !large && !alive(id) && live >= w.limits.Traces
 				if slices.Contains(refused.TooLarge, id) != large || slices.Contains(refused.TooMany, id) != many {
 					t.Fatalf("seed %d: trace %c has %d bytes and gets %d of %d; %d of %d live; refused %v", seed, id[0], size, b.TraceBytes(i), w.limits.TraceBytes, live, w.limits.Traces, refused)
+				}
+				if (large && past[id] > 0) || (!large && !many) {
+					sent[id] = w.now
 				}
 				if large || many {
 					continue

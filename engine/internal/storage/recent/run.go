@@ -47,7 +47,7 @@ func (s *Store) cutAndSeal(ctx context.Context) {
 		s.sealTogether(tenants)
 		for _, t := range tenants {
 			now := s.cfg.Now().UnixNano()
-			t.releaseIdleMemory(now, s.liveSince())
+			t.releaseIdleMemory(now)
 			t.closeUnusedBlocks(time.Unix(0, now)) // not with the uploads, which may wait for hours
 			if t.isUnused(now) {
 				s.forgetTenant(t, now)
@@ -101,7 +101,8 @@ func (s *Store) cutDue(ctx context.Context, tenants []*tenantState) {
 func (t *tenantState) isUnused(now int64) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.head.rows == 0 && len(t.cuts) == 0 && len(t.blocks) == 0 && now-t.pushed > idleAfter
+	return t.head.rows == 0 && len(t.cuts) == 0 && len(t.blocks) == 0 && now-t.pushed > idleAfter &&
+		t.earlier.isIdle(now)
 }
 
 // forgetTenant drops the state of a tenant that is still unused.
@@ -119,8 +120,8 @@ func (s *Store) forgetTenant(t *tenantState, now int64) {
 const idleAfter = int64(10 * time.Second)
 
 // releaseIdleMemory frees what a tenant without pushes keeps for its next spans,
-// and what is known of its traces once none is live.
-func (t *tenantState) releaseIdleMemory(now, since int64) {
+// and what is known of its traces once they have paused for long.
+func (t *tenantState) releaseIdleMemory(now int64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if now-t.pushed <= idleAfter || len(t.cuts) > 0 {
@@ -130,7 +131,7 @@ func (t *tenantState) releaseIdleMemory(now, since int64) {
 	if t.head.rows == 0 && cap(t.head.trace) > 0 {
 		t.head, t.snapshotted = newHead(), nil
 	}
-	if t.pushed <= since {
+	if t.earlier.isIdle(now) {
 		t.earlier = liveTraces{}
 	}
 }
