@@ -1440,6 +1440,12 @@ paths:
           required: false
           schema:
             type: string
+        - description: 'One of N parts of the spans, from 0/N to N-1/N. Default: all.'
+          in: query
+          name: part
+          required: false
+          schema:
+            type: string
         - description: A TraceQL query that selects the spans to return. The status is PARTIAL if it leaves some out.
           in: query
           name: q

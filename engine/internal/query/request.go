@@ -70,6 +70,8 @@ type Request struct {
 	// MaxTraceBytes allows a lookup to leave out spans of a larger trace; 0 is no limit. The response may still be
 	// larger until [Response.CutTrace] is called.
 	MaxTraceBytes int
+	// TraceShare restricts a lookup to some spans. A node of the previous release ignores it.
+	TraceShare trace.Share
 }
 
 // OtherView is the text of a gap with the code [gap.OtherView].

@@ -37,6 +37,8 @@ const (
 
 // Config describes the servers of one API and the credentials for them.
 type Config struct {
+	// OneResponse makes a lookup return what fits into one response, so that the limits of the server bound its memory.
+	OneResponse bool
 	// URLs are the base URLs of equivalent servers. A user in a URL selects basic authentication with Token as the password.
 	URLs []string
 	// Tenant and Token are sent unless they are empty.

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -23,6 +24,8 @@ type Lookup struct {
 	OTLP []byte
 	// Missing describes what the server left out; "" if the trace is complete.
 	Missing string
+
+	cut bool // for its size; the server then also returns shares of the trace
 }
 
 // Fields of tempopb.TraceByIDResponse.
@@ -35,12 +38,53 @@ const (
 // unnamedGap stands for missing data that the server does not describe.
 const unnamedGap = "data that the server does not name"
 
-// Lookup reads a trace as OTLP.
+// Lookup reads a trace as OTLP. It reads a trace that is too large for one response in parts.
 func (c *Client) Lookup(ctx context.Context, id trace.ID) (Lookup, error) {
-	return c.lookup(ctx, id, url.Values{})
+	found, err := c.lookup(ctx, id, url.Values{})
+	if err != nil || !found.cut || c.cfg.OneResponse {
+		return found, err
+	}
+	return c.lookUpShares(ctx, id)
 }
 
-// ReadOTLP is [Client.Lookup] with parameters, for package explore.
+const (
+	// sharesPerCut is the number of shares into which a share that is too large is divided.
+	sharesPerCut = 4
+	// maxShares ends the division for a span that exceeds the limit alone, and maxLookups for a server that ignores it.
+	maxShares, maxLookups = 1 << 20, 1 << 13
+)
+
+// lookUpShares reads a trace in ever smaller shares, until the server cuts none of them.
+func (c *Client) lookUpShares(ctx context.Context, id trace.ID) (Lookup, error) {
+	var spans trace.Builder
+	var missing []string
+	var queue []trace.Share
+	divide := func(s trace.Share) {
+		for i := range uint32(sharesPerCut) {
+			queue = append(queue, trace.Share{Index: s.Index + i*s.Of, Of: sharesPerCut * s.Of})
+		}
+	}
+	divide(trace.Share{Of: 1})
+	for i := 0; i < len(queue); i++ {
+		found, err := c.lookup(ctx, id, url.Values{"part": {queue[i].String()}})
+		if err != nil {
+			return Lookup{}, err
+		}
+		if found.cut && queue[i].Of < maxShares && len(queue) < maxLookups {
+			divide(queue[i])
+			continue
+		}
+		if err := spans.AddAll(found.OTLP); err != nil {
+			return Lookup{}, c.unexpected("a trace", err)
+		}
+		if found.Missing != "" && !slices.Contains(missing, found.Missing) {
+			missing = append(missing, found.Missing)
+		}
+	}
+	return Lookup{OTLP: spans.Append(nil), Missing: strings.Join(missing, "; ")}, nil
+}
+
+// ReadOTLP is [Client.Lookup] with parameters and a single response, for package explore.
 func (c *Client) ReadOTLP(ctx context.Context, id trace.ID, params url.Values) (otlp []byte, missing string, _ error) {
 	found, err := c.lookup(ctx, id, params)
 	return found.OTLP, found.Missing, err
@@ -60,7 +104,7 @@ func (c *Client) lookup(ctx context.Context, id trace.ID, params url.Values) (Lo
 	if spans.err != nil {
 		return Lookup{}, c.unexpected("a trace", spans.err)
 	}
-	found := Lookup{OTLP: spans.bytes, Missing: warning(resp.Header)}
+	found := Lookup{OTLP: spans.bytes, Missing: warning(resp.Header), cut: resp.Header.Get("X-Trace-Cut") != ""}
 	if field(resp.Body, fieldStatus).number != 0 {
 		found.Missing = cmp.Or(tracetree.Line(string(field(resp.Body, fieldMessage).bytes)), unnamedGap)
 	}

@@ -68,7 +68,9 @@ type Client struct{ *traceclient.Client }
 // New returns a client that uses a transport.
 func New(t Transport) Client {
 	const timeout = 24 * time.Hour // the API explains its own timeout
-	return Client{traceclient.New(traceclient.Config{URLs: []string{"http://tempod"}, Transport: t, Timeout: timeout})}
+	return Client{traceclient.New(traceclient.Config{
+		URLs: []string{"http://tempod"}, Transport: t, Timeout: timeout, OneResponse: true,
+	})}
 }
 
 // KeepsLastSteps spares package explore the queries that find the steps which Tempo drops.

@@ -66,6 +66,7 @@ var parameters = map[string]parameter{
 	"reason":         {"string", "", "The reason of a change, for the audit log."},
 
 	"q#lookup":                      {"string", "", "A TraceQL query that selects the spans to return. The status is PARTIAL if it leaves some out."},
+	"part":                          {"string", "", "One of N parts of the spans, from 0/N to N-1/N. Default: all."},
 	"keep_hierarchy":                {"boolean", "", "With q: also return the ancestors of these spans."},
 	"ancestor_depth":                {"integer", "", "With keep_hierarchy: the levels of ancestors. Default: -1, all."},
 	"match_depth":                   {"integer", "", "With q: the levels of descendants to return; -1 for all. Default: 0."},
@@ -103,7 +104,7 @@ func queryOperations() []operation {
 		{route: "GET /api/traces/{traceID}", summary: "Get a trace; 404 if it is unknown",
 			params: lookup, returns: batches, shows: "buy"},
 		{route: "GET /api/v2/traces/{traceID}", summary: "Get a trace with a status; an unknown one is empty",
-			params: lookup + part, returns: &tempopb.TraceByIDResponse{}, shows: "buy"},
+			params: lookup + " part" + part, returns: &tempopb.TraceByIDResponse{}, shows: "buy"},
 		{route: "POST /api/v2/traces/diff", summary: "Compare two traces; start, end and format are optional", params: "X-Scope-OrgID",
 			body: object{"base": side, "compare": side, "format": "trace-summary-v0-native"}, returns: anyObject, shows: "buy"},
 		{route: "GET /api/search", summary: "Search traces",

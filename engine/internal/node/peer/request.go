@@ -49,6 +49,7 @@ func encodeRequest(q *query.Request, role Role) *peerpb.QueryRequest {
 		Inputs:    mapValues(q.Inputs, func(ids []string) *peerpb.BlockList { return &peerpb.BlockList{Ids: ids} }),
 		OwnBlocks: q.OwnBlocks, Placement: encodePlacement(q.Placement), Late: encodeLateCheck(q.Late),
 		MayDecline: q.MayDecline, Open: encodeOpenCheck(q.Open), Locate: joinIDs(q.Locate), Disk: q.Disk,
+		ShareIndex: q.TraceShare.Index, ShareOf: q.TraceShare.Of,
 	}
 	switch {
 	case q.TraceID != nil:
@@ -106,6 +107,7 @@ func decodeRequest(r *peerpb.QueryRequest) (*query.Request, error) {
 		MaxTraceBytes: int(r.GetMaxTraceBytes()), Inputs: mapValues(r.GetInputs(), (*peerpb.BlockList).GetIds),
 		OwnBlocks: r.GetOwnBlocks(), Placement: decodePlacement(r.GetPlacement()), Late: decodeLateCheck(r.GetLate()),
 		MayDecline: r.GetMayDecline(), Open: decodeOpenCheck(r.GetOpen()), Disk: r.GetDisk(),
+		TraceShare: trace.Share{Index: r.GetShareIndex(), Of: r.GetShareOf()},
 	}
 	var err error
 	q.Locate, err = cutIDs(r.GetLocate())

@@ -42,7 +42,7 @@ func requests() map[string]*query.Request {
 		"tags of traces":   with(query.Request{Tags: &tags.Request{Traces: traces}}),
 		"values of traces": with(query.Request{TagValues: &tags.ValuesRequest{Tag: "rootName", Traces: traces}}),
 
-		"trace": with(query.Request{TraceID: &id}),
+		"trace": with(query.Request{TraceID: &id, TraceShare: trace.Share{Index: 1, Of: 4}}),
 		"search": with(query.Request{Search: &search.Request{
 			Query: `{ .a = "ü" }`, Start: 1, End: 1 << 60, Limit: 7, SpansPerSet: 3, Tenant: "team-a", Tokens: tokens,
 			IDs: dedup.DivideStoredIDs(3, nil)[1], SkipServices: true, SpanKeys: true,

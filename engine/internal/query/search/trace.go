@@ -17,7 +17,7 @@ import (
 // LookUp returns all spans of a trace as OTLP TracesData, each once. The bytes are empty if there are none. Sources
 // that fail are reported as gaps.
 func LookUp(ctx context.Context, sources []columnar.Source, id trace.ID) (otlp []byte, gaps []gap.Gap, err error) {
-	return LookUpTo(ctx, sources, id, 0)
+	return LookUpTo(ctx, sources, id, trace.Share{}, 0)
 }
 
 // TraceLimitGap returns the gap of a trace that exceeds a limit of bytes.
@@ -28,12 +28,15 @@ func TraceLimitGap(limit int) gap.Gap {
 // traceAdvice has to suit all callers: a pin, and a query of a trace in several partitions, need all of its spans.
 const traceAdvice = "raise that limit to read this whole trace; /api/v2/traces returns a part"
 
-// LookUpTo is [LookUp] for a caller that shows at most limit bytes; 0 means all. Of a larger trace it returns about
-// twice as many bytes, with the earliest spans among them, and a [TraceLimitGap].
+// LookUpTo is [LookUp] for a share of the spans, and a caller that shows at most limit bytes; 0 means all. Of a larger
+// share it returns about twice as many bytes, with the earliest spans among them, and a [TraceLimitGap].
 func LookUpTo(
-	ctx context.Context, sources []columnar.Source, id trace.ID, limit int,
+	ctx context.Context, sources []columnar.Source, id trace.ID, share trace.Share, limit int,
 ) (otlp []byte, gaps []gap.Gap, err error) {
 	parts := locate(ctx, sources, id)
+	if share.Of > 0 {
+		parts.keepShare(ctx, share)
+	}
 	f := traceBuilder{ctx: ctx, mem: budget.FromContext(ctx)}
 	err = f.add(ctx, parts, limit)
 	if errors.Is(err, errTraceLimit) {
@@ -96,6 +99,31 @@ func (parts traceParts) steps() (steps []readplan.Step) {
 	return steps
 }
 
+// keepShare leaves the rows of a share.
+func (parts traceParts) keepShare(ctx context.Context, share trace.Share) {
+	var needs readplan.Needs
+	needs.Add(columnar.ScopeIntrinsic, columnar.KeySpanID, columnar.KeyStart)
+	ctx, end := readplan.Begin(ctx, readplan.All, needs, parts.steps)
+	defer end()
+	for i := range parts {
+		p := &parts[i]
+		var ids, starts columnar.Vector
+		if p.err == nil {
+			p.err = cmp.Or(p.read(ctx, columnar.KeySpanID, &ids), p.read(ctx, columnar.KeyStart, &starts))
+		}
+		if p.err == nil {
+			p.rows = slices.DeleteFunc(p.rows, func(row uint32) bool {
+				return !share.Has(uint64(ids.Int(row)), uint64(starts.Int(row)))
+			})
+		}
+	}
+}
+
+// read reads an intrinsic that every segment has.
+func (p *tracePart) read(ctx context.Context, key string, into *columnar.Vector) error {
+	return p.segment.Columns(nil, columnar.ScopeIntrinsic, key)[0].Read(ctx, p.bitmap(), into)
+}
+
 // keepEarliest leaves the n rows that start first, and sorts the parts by their first start.
 func (parts traceParts) keepEarliest(ctx context.Context, n int) {
 	var needs readplan.Needs
@@ -111,7 +139,7 @@ func (parts traceParts) keepEarliest(ctx context.Context, n int) {
 	for i := range parts {
 		p := &parts[i]
 		if p.err == nil {
-			p.err = p.segment.Columns(nil, columnar.ScopeIntrinsic, columnar.KeyStart)[0].Read(ctx, p.bitmap(), &starts)
+			p.err = p.read(ctx, columnar.KeyStart, &starts)
 		}
 		if p.err != nil {
 			continue

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"math/rand"
 	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 
@@ -14,6 +15,7 @@ import (
 	"github.com/ringctl/ringctl/internal/spans/tenant"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/internal/testing/testsize"
+	"github.com/ringctl/ringctl/internal/tracing/traceclient"
 )
 
 // jobTrace returns a trace of spans with a kilobyte each, in the order of their ends: the root comes last.
@@ -84,5 +86,24 @@ func TestClientCanRefuseACutTrace(t *testing.T) {
 	w := call(api, http.MethodGet, "/api/v2/traces/7?partial=false")
 	if w.Code != http.StatusUnprocessableEntity || !strings.Contains(w.Body.String(), "trace is too large") {
 		t.Errorf("got %d %.100s, want 422 for the size", w.Code, w.Body)
+	}
+}
+
+func TestClientReadsALargeTraceInParts(t *testing.T) {
+	const want = 200
+	otlp := jobTrace(want)
+	for _, limit := range []int{0, 20_000, 1500} {
+		f, api := scatter(t, rand.New(rand.NewSource(int64(limit))), [][]byte{otlp}).frontend(), http.NewServeMux()
+		f.cfg.Limits = func(string) tenant.Limits { return tenant.Limits{Global: tenant.Global{MaxBytesPerTrace: limit}} }
+		f.Routes(api)
+		server := httptest.NewServer(api)
+		t.Cleanup(server.Close)
+		got, err := traceclient.New(traceclient.Config{URLs: []string{server.URL}}).Get(t.Context(), trace.ID{7})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if len(got.Spans) != want || got.Partial {
+			t.Errorf("limit %d: got %d spans and the mark %q, want %d and none", limit, len(got.Spans), got.Missing, want)
+		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/ringctl/ringctl/engine/internal/read/tracepart"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // tracePart selects the part of a trace that a lookup returns. The zero value selects all.
@@ -52,6 +53,19 @@ func (p *params) tracePart() (part tracePart) {
 		p.invalid("span pruning", err)
 	}
 	return part
+}
+
+// share parses the parameter part.
+func (p *params) share(selected tracePart) trace.Share {
+	if p.Get("part") == "" {
+		return trace.Share{}
+	}
+	if selected != (tracePart{}) {
+		p.fail(badRequest("part cannot be combined with q or span_pruning, which need the whole trace"))
+	}
+	share, err := trace.ParseShare(p.Get("part"))
+	p.invalid("part", err)
+	return share
 }
 
 // refuseSharding refuses the parameters with which the queriers of Tempo search only some places, unless they select all.

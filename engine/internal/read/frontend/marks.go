@@ -41,6 +41,9 @@ func (s *session) addPinned(req *query.Request, found *result) error {
 		return nil
 	}
 	otlp, err := s.f.cfg.Marks.PinnedSpans(s.ctx, req.Tenant, *req.TraceID)
+	if err == nil {
+		otlp, err = req.TraceShare.Select(otlp)
+	}
 	if err != nil {
 		found.AddGaps(gap.FromError(gap.Unreadable, "", err))
 		return s.ctx.Err()

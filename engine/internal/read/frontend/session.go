@@ -12,6 +12,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/support/budget"
 	"github.com/ringctl/ringctl/engine/internal/support/querycost"
 	"github.com/ringctl/ringctl/internal/spans/tenant"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // session holds the state of one client request.
@@ -28,6 +29,9 @@ type session struct {
 	chosePartial  bool // the client has set refusePartial
 	cutsTrace     bool // a trace over the limit of its size is cut instead of refused
 	horizon       horizon
+
+	share  trace.Share // of the spans of a lookup
+	wasCut bool        // the lookup has left out spans for their size
 
 	text   string // of the query, for the log
 	window timeRange

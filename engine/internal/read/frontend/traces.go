@@ -72,10 +72,11 @@ func (s *session) lookUp(id trace.ID, w timeRange) (*result, error) {
 
 // runLookup finds at most limit bytes of a trace; 0 is no limit. It fails if the response would not fit into memory.
 func (s *session) runLookup(id trace.ID, w timeRange, limit int) (*result, error) {
-	found, err := s.run(query.Request{TraceID: &id, MaxTraceBytes: limit}, w)
+	found, err := s.run(query.Request{TraceID: &id, TraceShare: s.share, MaxTraceBytes: limit}, w)
 	if err != nil || !s.cutsTrace {
 		return found, err
 	}
+	s.wasCut = found.TraceExceeds(limit)
 	response := s.responseMemory()
 	if err := response.reserve(completionBytes(found.Trace)); err != nil {
 		return nil, err
@@ -92,8 +93,10 @@ func (s *session) completeTrace(otlp []byte, part tracePart) (_ []byte, omitted 
 	if err := s.responseMemory().reserve(completionBytes(otlp)); err != nil {
 		return nil, nil, err
 	}
-	if otlp, err = separateSharedIDs(otlp); err != nil {
-		return nil, nil, err
+	if s.share.Of == 0 { // the new IDs depend on all spans
+		if otlp, err = separateSharedIDs(otlp); err != nil {
+			return nil, nil, err
+		}
 	}
 	if otlp, omitted, err = s.selectPart(part, otlp); err != nil {
 		return nil, nil, err
@@ -105,8 +108,8 @@ func (s *session) completeTrace(otlp []byte, part tracePart) (_ []byte, omitted 
 // serveTraceV1 serves /api/traces/{id}: the trace without a status.
 func (s *session) serveTraceV1(w *response, r *http.Request) error {
 	p := params{Values: r.URL.Query()}
-	if p.tracePart() != (tracePart{}) {
-		return badRequest("q and span_pruning need /api/v2/traces, because only that API can mark a trace as partial")
+	if p.tracePart() != (tracePart{}) || p.Get("part") != "" {
+		return badRequest("part, q and span_pruning need /api/v2/traces, because only that API can mark a trace as partial")
 	}
 	found, err := s.findTrace(r, &p)
 	switch {
@@ -135,11 +138,15 @@ func (s *session) serveTraceV2(w *response, r *http.Request) error {
 	s.cutsTrace = !s.refusePartial
 	p := params{Values: r.URL.Query()}
 	part := p.tracePart()
+	s.share = p.share(part)
 	found, err := s.findTrace(r, &p)
 	if err != nil {
 		return err
 	}
 	s.countPartial(found.missing())
+	if s.wasCut {
+		w.Header().Set("X-Trace-Cut", "true")
+	}
 	otlp, omitted, err := s.completeTrace(found.Trace, part)
 	if err != nil {
 		return err
