@@ -13,6 +13,7 @@ import (
 	"github.com/ringctl/ringctl/internal/cluster/kv"
 	"github.com/ringctl/ringctl/internal/cluster/kv/consulkv"
 	"github.com/ringctl/ringctl/internal/cluster/kv/etcdkv"
+	"github.com/ringctl/ringctl/internal/support/security"
 	"github.com/ringctl/ringctl/internal/support/textfile"
 )
 
@@ -97,7 +98,8 @@ func (s KVServer) Update(ctx context.Context, key string, f func([]byte) ([]byte
 
 func (s KVServer) openConsul(timeout time.Duration) (session, error) {
 	cfg := consulkv.DefaultConfig()
-	cfg.Host, cfg.ConsistentReads, cfg.TLS, cfg.HTTPClientTimeout = s.urls()[0], true, s.TLS, timeout
+	cfg.Host, cfg.ConsistentReads, cfg.HTTPClientTimeout = s.urls()[0], true, timeout
+	cfg.TLS = security.Fixed(s.TLS)
 	cfg.ACLToken = s.getenv("CONSUL_HTTP_TOKEN")
 	if s.Anonymous {
 		cfg.ACLToken = "anonymous" // without a token, Consul's client reads the variables itself
@@ -118,7 +120,7 @@ func (s KVServer) openEtcd(timeout time.Duration) (session, error) {
 	cfg.CAPath, cfg.CertPath, cfg.KeyPath = s.getenv("ETCDCTL_CACERT"), s.getenv("ETCDCTL_CERT"),
 		s.getenv("ETCDCTL_KEY")
 	if s.Secure {
-		cfg.TLS, cfg.TLSEnabled = s.TLS, s.TLS == nil || cfg.CAPath != "" || cfg.CertPath != ""
+		cfg.TLS, cfg.TLSEnabled = security.Fixed(s.TLS), s.TLS == nil || cfg.CAPath != "" || cfg.CertPath != ""
 	}
 	cfg.Username, cfg.Password, _ = strings.Cut(s.getenv("ETCDCTL_USER"), ":")
 	cfg.Password = cmp.Or(s.getenv("ETCDCTL_PASSWORD"), cfg.Password)

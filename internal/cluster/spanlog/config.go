@@ -1,7 +1,6 @@
 package spanlog
 
 import (
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"net"
@@ -126,7 +125,7 @@ func (c *Config) ClientOptions() ([]kgo.Opt, error) {
 		options = append(options, kgo.SASL(auth))
 	}
 	if secure != nil {
-		options = append(options, kgo.DialTLSConfig(secure))
+		options = append(options, kgo.Dialer(secure.Dialer(&net.Dialer{Timeout: c.DialTimeout})))
 	}
 	return options, nil
 }
@@ -150,25 +149,15 @@ func (c *Config) codec() (kgo.CompressionCodec, error) {
 }
 
 // tls returns nil when TLS is off.
-func (c *Config) tls() (*tls.Config, error) {
+func (c *Config) tls() (security.Outgoing, error) {
 	if !c.TLSEnabled {
 		return nil, nil
 	}
-	out, err := security.Config{ServerName: c.TLSServerName, MinVersion: c.TLSMinVersion, CipherSuites: c.TLSCipherSuites, SkipVerify: c.TLSSkipVerify}.Rules()
+	out, err := security.Config{CAPath: c.TLSCAPath, CertPath: c.TLSCertPath, KeyPath: c.TLSKeyPath,
+		ServerName: c.TLSServerName, MinVersion: c.TLSMinVersion, CipherSuites: c.TLSCipherSuites,
+		SkipVerify: c.TLSSkipVerify}.Outgoing()
 	if err != nil {
 		return nil, fmt.Errorf("ingest.kafka: %w", err)
-	}
-	if c.TLSCAPath != "" {
-		out.RootCAs, err = security.LoadCA(c.TLSCAPath)
-		if err != nil {
-			return nil, fmt.Errorf("ingest.kafka.tls_ca_path: %w", err)
-		}
-	}
-	if c.TLSCertPath != "" {
-		out.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
-			cert, err := security.LoadKeyPair(c.TLSCertPath, c.TLSKeyPath)
-			return &cert, err
-		}
 	}
 	return out, nil
 }

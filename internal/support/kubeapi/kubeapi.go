@@ -5,8 +5,6 @@ package kubeapi
 import (
 	"bytes"
 	"context"
-	"crypto/tls"
-	"crypto/x509"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -19,6 +17,7 @@ import (
 
 	"github.com/ringctl/ringctl/internal/support/clock"
 	"github.com/ringctl/ringctl/internal/support/naming"
+	"github.com/ringctl/ringctl/internal/support/security"
 	"github.com/ringctl/ringctl/internal/support/textfile"
 )
 
@@ -44,16 +43,11 @@ type Client struct {
 // InCluster returns the client and the namespace of the service account in dir. server is a HOST:PORT.
 func InCluster(server, dir string) (c *Client, namespace string, err error) {
 	name, nameErr := textfile.Read(filepath.Join(dir, "namespace"))
-	ca, err := textfile.Read(filepath.Join(dir, "ca.crt"))
-	roots := x509.NewCertPool()
-	if err == nil && !roots.AppendCertsFromPEM(ca) {
-		err = errors.New("ca.crt contains no certificate")
-	}
+	secure, err := security.Config{CAPath: filepath.Join(dir, "ca.crt")}.Outgoing()
 	if err = errors.Join(nameErr, err); err != nil {
 		return nil, "", fmt.Errorf("read the service account: %w", err)
 	}
-	transport := &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12},
-		IdleConnTimeout: time.Minute}
+	transport := secure.Transport(&http.Transport{IdleConnTimeout: time.Minute})
 	return &Client{"https://" + server, filepath.Join(dir, "token"), &http.Client{Transport: transport}},
 		strings.TrimSpace(string(name)), nil
 }

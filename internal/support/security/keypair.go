@@ -3,9 +3,7 @@ package security
 import (
 	"bytes"
 	"crypto/tls"
-	"crypto/x509"
 	"errors"
-	"fmt"
 
 	"github.com/ringctl/ringctl/internal/support/textfile"
 )
@@ -37,17 +35,4 @@ func LoadKeyPair(certPath, keyPath string) (tls.Certificate, error) {
 		return tls.Certificate{}, err
 	}
 	return KeyPair(cert, key)
-}
-
-// LoadCA returns the certificate authorities in a file.
-func LoadCA(path string) (*x509.CertPool, error) {
-	text, err := textfile.Read(path)
-	if err != nil {
-		return nil, err
-	}
-	pool := x509.NewCertPool()
-	if !pool.AppendCertsFromPEM(text) {
-		return nil, fmt.Errorf("%s contains no certificate", path)
-	}
-	return pool, nil
 }

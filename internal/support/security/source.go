@@ -69,15 +69,6 @@ func (s *Source) Clients() *tls.Config {
 	}}
 }
 
-// Servers returns the configuration for connecting to other servers, such as etcd and Consul, or nil for the defaults.
-func (s *Source) Servers() *tls.Config {
-	if s == nil || s.cfg.SecretPath != "" {
-		return nil
-	}
-	nodes, _ := s.current()
-	return &tls.Config{MinVersion: nodes.MinVersion, RootCAs: nodes.RootCAs, Certificates: nodes.Certificates}
-}
-
 // current returns the configurations, after reloading changed files. If that fails, the previous ones remain in use.
 func (s *Source) current() (nodes, clients *tls.Config) {
 	s.mu.Lock()

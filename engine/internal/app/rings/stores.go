@@ -62,7 +62,7 @@ func (r *Rings) openStore(s *config.RingSpec, kind string) (kv.Store, error) {
 		c.TLS = r.tls.Servers()
 		if k.Etcd.TLSEnabled {
 			var err error
-			c.TLS, err = k.Etcd.TLS().DialConfig()
+			c.TLS, err = k.Etcd.TLS().Outgoing()
 			if err != nil {
 				return nil, fmt.Errorf("etcd: %w", err)
 			}

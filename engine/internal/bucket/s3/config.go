@@ -1,7 +1,6 @@
 package s3
 
 import (
-	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -129,23 +128,12 @@ func (c *Config) Validate() error {
 }
 
 // tlsConfig reads the certificates.
-func (c *Config) tlsConfig() (*tls.Config, error) {
-	t, err := security.Config{ServerName: c.TLSServerName, MinVersion: c.TLSMinVersion, CipherSuites: c.TLSCipherSuites, SkipVerify: c.TLSInsecureSkipVerify}.Rules()
+func (c *Config) tlsConfig() (security.Outgoing, error) {
+	t, err := security.Config{CAPath: c.TLSCAPath, CertPath: c.TLSCertPath, KeyPath: c.TLSKeyPath,
+		ServerName: c.TLSServerName, MinVersion: c.TLSMinVersion, CipherSuites: c.TLSCipherSuites,
+		SkipVerify: c.TLSInsecureSkipVerify}.Outgoing()
 	if err != nil {
 		return nil, fmt.Errorf("s3: %w", err)
-	}
-	if c.TLSCAPath != "" {
-		t.RootCAs, err = security.LoadCA(c.TLSCAPath)
-		if err != nil {
-			return nil, fmt.Errorf("s3.tls_ca_path: %w", err)
-		}
-	}
-	if c.TLSCertPath != "" {
-		pair, err := security.LoadKeyPair(c.TLSCertPath, c.TLSKeyPath)
-		if err != nil {
-			return nil, fmt.Errorf("s3.tls_cert_path: %w", err)
-		}
-		t.Certificates = []tls.Certificate{pair}
 	}
 	return t, nil
 }

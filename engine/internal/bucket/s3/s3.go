@@ -109,10 +109,9 @@ func transport(c *Config) (http.RoundTripper, error) {
 		return nil, err
 	}
 	dialer := &net.Dialer{Timeout: 5 * time.Second, KeepAlive: 15 * time.Second}
-	return &http.Transport{
+	return tls.Transport(&http.Transport{
 		Proxy:                 http.ProxyFromEnvironment,
 		DialContext:           dialer.DialContext,
-		TLSClientConfig:       tls,
 		TLSHandshakeTimeout:   10 * time.Second,
 		ResponseHeaderTimeout: time.Minute,
 		ExpectContinueTimeout: 10 * time.Second,
@@ -121,7 +120,7 @@ func transport(c *Config) (http.RoundTripper, error) {
 		MaxIdleConnsPerHost:   256,
 		DisableCompression:    true, // return objects as they were stored
 		ForceAttemptHTTP2:     false,
-	}, nil
+	}), nil
 }
 
 func (b *Bucket) key(name string) (string, error) {

@@ -1,7 +1,6 @@
 package remotecache
 
 import (
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"slices"
@@ -161,11 +160,11 @@ func (c *ClientConfig) security() security.Config {
 }
 
 // tlsConfig returns nil for plain connections.
-func (c *ClientConfig) tlsConfig() (*tls.Config, error) {
+func (c *ClientConfig) tlsConfig() (security.Outgoing, error) {
 	if !c.TLS {
 		return nil, nil
 	}
-	return c.security().DialConfig()
+	return c.security().Outgoing()
 }
 
 // splitList splits a list at commas and spaces.

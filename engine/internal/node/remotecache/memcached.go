@@ -3,7 +3,6 @@ package remotecache
 import (
 	"cmp"
 	"context"
-	"crypto/tls"
 	"errors"
 	"log/slog"
 	"net"
@@ -18,6 +17,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/node/rendezvous"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
 	"github.com/ringctl/ringctl/internal/support/clock"
+	"github.com/ringctl/ringctl/internal/support/security"
 )
 
 const (
@@ -34,15 +34,12 @@ type memcached struct {
 	servers atomic.Pointer[[]string] // sorted; never nil
 }
 
-func newMemcached(cfg *MemcachedConfig, secure *tls.Config) *memcached {
+func newMemcached(cfg *MemcachedConfig, secure security.Outgoing) *memcached {
 	m := &memcached{cfg: cfg}
 	m.servers.Store(new([]string))
 	m.Client = memcache.NewFromSelector(m)
 	m.Timeout, m.MaxIdleConns = cmp.Or(cfg.Timeout, 100*time.Millisecond), cmp.Or(cfg.MaxIdleConns, 16)
-	dialer := &net.Dialer{Timeout: cfg.ConnectTimeout}
-	if m.DialContext = dialer.DialContext; secure != nil {
-		m.DialContext = (&tls.Dialer{NetDialer: dialer, Config: secure}).DialContext
-	}
+	m.DialContext = secure.Dialer(&net.Dialer{Timeout: cfg.ConnectTimeout})
 	return m
 }
 

@@ -3,13 +3,15 @@ package remotecache
 import (
 	"cmp"
 	"context"
-	"crypto/tls"
 	"errors"
+	"net"
 	"sync"
 	"time"
 
 	"github.com/redis/go-redis/v9"
 	"github.com/redis/go-redis/v9/logging"
+
+	"github.com/ringctl/ringctl/internal/support/security"
 )
 
 type redisServer struct {
@@ -20,7 +22,7 @@ type redisServer struct {
 // silenceRedis stops the library from printing each failure; the breaker logs them.
 var silenceRedis = sync.OnceFunc(logging.Disable)
 
-func newRedis(cfg *RedisConfig, secure *tls.Config) (server, error) {
+func newRedis(cfg *RedisConfig, secure security.Outgoing) (server, error) {
 	addrs := splitList(cfg.Endpoint)
 	switch {
 	case len(addrs) == 0:
@@ -30,7 +32,8 @@ func newRedis(cfg *RedisConfig, secure *tls.Config) (server, error) {
 	}
 	silenceRedis()
 	client := redis.NewUniversalClient(&redis.UniversalOptions{
-		Addrs: addrs, MasterName: cfg.MasterName, DB: cfg.DB, TLSConfig: secure,
+		Addrs: addrs, MasterName: cfg.MasterName, DB: cfg.DB,
+		Dialer:        secure.Dialer(&net.Dialer{Timeout: 5 * time.Second}),
 		IsClusterMode: cfg.SingleNode != nil && !*cfg.SingleNode,
 		Username:      cfg.Username, Password: string(cfg.Password),
 		SentinelUsername: cfg.SentinelUsername, SentinelPassword: string(cfg.SentinelPassword),

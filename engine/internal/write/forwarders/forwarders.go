@@ -17,7 +17,6 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/metadata"
 
@@ -93,11 +92,11 @@ func (s *Set) add(c *Config) error {
 	}
 	creds := insecure.NewCredentials()
 	if !c.OTLPGRPC.TLS.Insecure {
-		authorities, err := security.LoadCA(c.OTLPGRPC.TLS.CertFile)
+		secure, err := security.Config{CAPath: c.OTLPGRPC.TLS.CertFile}.Outgoing()
 		if err != nil {
 			return err
 		}
-		creds = credentials.NewClientTLSFromCert(authorities, "")
+		creds = secure.Credentials()
 	}
 	for _, addr := range c.OTLPGRPC.Endpoints {
 		conn, err := grpc.NewClient(addr, grpc.WithTransportCredentials(creds))

@@ -8,7 +8,6 @@ package consulkv
 import (
 	"bytes"
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -20,18 +19,19 @@ import (
 
 	"github.com/ringctl/ringctl/internal/cluster/kv"
 	"github.com/ringctl/ringctl/internal/support/clock"
+	"github.com/ringctl/ringctl/internal/support/security"
 )
 
 // Config holds the connection settings. The YAML keys are those of the `consul` block of a kvstore.
 type Config struct {
-	Host              string        `yaml:"host"` // host:port, or a URL
-	ACLToken          string        `yaml:"acl_token"`
-	HTTPClientTimeout time.Duration `yaml:"http_client_timeout"`
-	ConsistentReads   bool          `yaml:"consistent_reads"`
-	WatchRateLimit    float64       `yaml:"watch_rate_limit"` // watch responses per second; 0: no limit
-	WatchBurstSize    int           `yaml:"watch_burst_size"`
-	TLS               *tls.Config   `yaml:"-"`               // for https:// addresses; nil: the defaults
-	CASRetryDelay     time.Duration `yaml:"cas_retry_delay"` // upper limit; the first retries are faster
+	Host              string            `yaml:"host"` // host:port, or a URL
+	ACLToken          string            `yaml:"acl_token"`
+	HTTPClientTimeout time.Duration     `yaml:"http_client_timeout"`
+	ConsistentReads   bool              `yaml:"consistent_reads"`
+	WatchRateLimit    float64           `yaml:"watch_rate_limit"` // watch responses per second; 0: no limit
+	WatchBurstSize    int               `yaml:"watch_burst_size"`
+	TLS               security.Outgoing `yaml:"-"`               // for https:// addresses; nil: the defaults
+	CASRetryDelay     time.Duration     `yaml:"cas_retry_delay"` // upper limit; the first retries are faster
 }
 
 // DefaultConfig returns the settings for a Consul agent on this machine.
@@ -54,7 +54,8 @@ func Open(cfg Config, log *slog.Logger) (*Store, error) {
 	if cfg.HTTPClientTimeout <= 0 {
 		return nil, errors.New("consul: http_client_timeout must be above 0")
 	}
-	web := &http.Client{Timeout: cfg.HTTPClientTimeout, Transport: &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: cfg.TLS}}
+	transport := cfg.TLS.Transport(&http.Transport{Proxy: http.ProxyFromEnvironment})
+	web := &http.Client{Timeout: cfg.HTTPClientTimeout, Transport: transport}
 	client, err := api.NewClient(&api.Config{
 		Address: cfg.Host, Token: cfg.ACLToken,
 		HttpClient: web,

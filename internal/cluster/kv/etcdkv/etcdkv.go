@@ -5,12 +5,12 @@ package etcdkv
 import (
 	"bytes"
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
 	"log/slog"
 	"math"
+	"strings"
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
@@ -33,13 +33,13 @@ type Config struct {
 	Username    string        `yaml:"username"`
 	Password    string        `yaml:"password"`
 
-	TLS                *tls.Config `yaml:"-"` // for https:// endpoints; TLSEnabled overrides it
-	TLSEnabled         bool        `yaml:"tls_enabled"`
-	CertPath           string      `yaml:"tls_cert_path"`
-	KeyPath            string      `yaml:"tls_key_path"`
-	CAPath             string      `yaml:"tls_ca_path"`
-	ServerName         string      `yaml:"tls_server_name"`
-	InsecureSkipVerify bool        `yaml:"tls_insecure_skip_verify"`
+	TLS                security.Outgoing `yaml:"-"` // for https:// endpoints; TLSEnabled overrides it
+	TLSEnabled         bool              `yaml:"tls_enabled"`
+	CertPath           string            `yaml:"tls_cert_path"`
+	KeyPath            string            `yaml:"tls_key_path"`
+	CAPath             string            `yaml:"tls_ca_path"`
+	ServerName         string            `yaml:"tls_server_name"`
+	InsecureSkipVerify bool              `yaml:"tls_insecure_skip_verify"`
 }
 
 // DefaultConfig returns the settings for an etcd on this machine.
@@ -59,16 +59,20 @@ var _ kv.Store = (*Store)(nil)
 // Open returns a store without waiting for a connection. Calls wait until a server responds or their context is done.
 func Open(cfg Config, log *slog.Logger) (*Store, error) {
 	conf := clientv3.Config{
-		Endpoints: cfg.Endpoints, DialTimeout: cfg.DialTimeout, Username: cfg.Username, Password: cfg.Password, TLS: cfg.TLS,
+		Endpoints: cfg.Endpoints, DialTimeout: cfg.DialTimeout, Username: cfg.Username, Password: cfg.Password,
 		DialKeepAliveTime: 10 * time.Second, DialKeepAliveTimeout: cfg.DialTimeout, PermitWithoutStream: true,
 		Logger: zap.NewNop(), // connection problems are returned as errors
 	}
 	if cfg.TLSEnabled {
 		var err error
-		conf.TLS, err = cfg.loadTLS()
+		cfg.TLS, err = cfg.loadTLS()
 		if err != nil {
-			return nil, fmt.Errorf("etcd: tls: %w", err)
+			return nil, fmt.Errorf("etcd: %w", err)
 		}
+	}
+	// The client lets the first endpoint decide whether all of them use TLS.
+	if cfg.TLS != nil && len(cfg.Endpoints) > 0 && !strings.HasPrefix(cfg.Endpoints[0], "http://") {
+		conf.DialOptions = []grpc.DialOption{grpc.WithTransportCredentials(cfg.TLS.Credentials())}
 	}
 	c, err := clientv3.New(conf)
 	if err != nil {
@@ -80,24 +84,13 @@ func Open(cfg Config, log *slog.Logger) (*Store, error) {
 	return &Store{client: c, cfg: cfg, log: log}, nil
 }
 
-// loadTLS reads the certificates. The client's own certificate is read again for each connection, so it can be renewed.
-func (cfg Config) loadTLS() (conf *tls.Config, err error) {
-	conf = &tls.Config{ServerName: cfg.ServerName, InsecureSkipVerify: cfg.InsecureSkipVerify}
-	if cfg.CAPath != "" {
-		conf.RootCAs, err = security.LoadCA(cfg.CAPath)
+// loadTLS reads the certificates, and follows their changes.
+func (cfg Config) loadTLS() (security.Outgoing, error) {
+	if (cfg.CertPath == "") != (cfg.KeyPath == "") {
+		return nil, errors.New("tls: a client certificate needs both its file and the file of its key")
 	}
-	if err != nil || (cfg.CertPath == "" && cfg.KeyPath == "") {
-		return conf, err
-	}
-	if cfg.CertPath == "" || cfg.KeyPath == "" {
-		return nil, errors.New("a client certificate needs both its file and the file of its key")
-	}
-	conf.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
-		pair, err := security.LoadKeyPair(cfg.CertPath, cfg.KeyPath)
-		return &pair, err
-	}
-	_, err = conf.GetClientCertificate(nil)
-	return conf, err
+	return security.Config{CAPath: cfg.CAPath, CertPath: cfg.CertPath, KeyPath: cfg.KeyPath, ServerName: cfg.ServerName,
+		SkipVerify: cfg.InsecureSkipVerify}.Outgoing()
 }
 
 // Close closes the connection and ends all watches.
