@@ -14,8 +14,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
-	"net/http"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -158,19 +156,6 @@ func DeletePrefix(ctx context.Context, b Bucket, prefix string) (int, error) {
 		}
 	}
 	return len(names), nil
-}
-
-// Outage wraps [ErrDown] in the error of a request if it shows an outage, and not a mistake in the configuration.
-// status is that of the response; 0 for none.
-func Outage(err error, status int) error {
-	op, isNetwork := errors.AsType[*net.OpError](err)
-	down := status >= http.StatusInternalServerError || status == http.StatusTooManyRequests ||
-		isNetwork && op.Op != "remote error" || // that is an alert of TLS
-		errors.Is(err, context.DeadlineExceeded) || errors.Is(err, io.EOF)
-	if !down || errors.Is(err, ErrDenied) || errors.Is(err, ErrNoBucket) {
-		return err
-	}
-	return fmt.Errorf("%w (%w)", err, ErrDown)
 }
 
 // Unreadable is the name that the listing of a local bucket gives to the content of a symbolic link, or of a folder

@@ -24,7 +24,7 @@ func TestOpenTellsOutagesFromMistakes(t *testing.T) {
 	for _, c := range []struct {
 		status int64 // 0: the server is gone
 		down   bool
-	}{{400, false}, {403, false}, {404, false}, {503, true}, {0, true}} {
+	}{{400, false}, {403, false}, {404, true}, {503, true}, {0, true}} {
 		if status.Store(c.status); c.status == 0 {
 			server.Close()
 		}

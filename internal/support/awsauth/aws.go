@@ -4,6 +4,7 @@ package awsauth
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -13,6 +14,8 @@ import (
 	"github.com/aws/aws-sdk-go-v2/credentials"
 	"github.com/aws/aws-sdk-go-v2/credentials/stscreds"
 	"github.com/aws/aws-sdk-go-v2/service/sts"
+
+	"github.com/ringctl/ringctl/internal/support/renewing"
 )
 
 // Options selects credentials. The zero value is the SDK's default chain: the environment, the shared files, a web
@@ -26,10 +29,7 @@ type Options struct {
 
 // Load returns the region, and credentials that renew themselves.
 func (a Options) Load(ctx context.Context) (aws.Config, error) {
-	renewEarly := func(o *aws.CredentialsCacheOptions) { o.ExpiryWindow = renewBefore }
-	options := []func(*config.LoadOptions) error{
-		config.WithRegion(a.Region), config.WithSharedConfigProfile(a.Profile), config.WithCredentialsCacheOptions(renewEarly),
-	}
+	options := []func(*config.LoadOptions) error{config.WithRegion(a.Region), config.WithSharedConfigProfile(a.Profile)}
 	if a.AccessKey != "" {
 		options = append(options, config.WithCredentialsProvider(credentials.NewStaticCredentialsProvider(a.AccessKey, a.SecretKey, "")))
 	}
@@ -41,7 +41,7 @@ func (a Options) Load(ctx context.Context) (aws.Config, error) {
 		return cfg, fmt.Errorf("AWS credentials: %w", err)
 	}
 	if a.AccessKey == "" {
-		cfg.Credentials = aws.NewCredentialsCache(rereading(cfg.Credentials, options))
+		cfg.Credentials = renewed(rereading(cfg.Credentials, options))
 	}
 	if a.RoleARN != "" {
 		role := stscreds.NewAssumeRoleProvider(sts.NewFromConfig(cfg), a.RoleARN, func(o *stscreds.AssumeRoleOptions) {
@@ -49,18 +49,33 @@ func (a Options) Load(ctx context.Context) (aws.Config, error) {
 				o.ExternalID = &a.ExternalID
 			}
 		})
-		cfg.Credentials = aws.NewCredentialsCache(role, renewEarly)
+		cfg.Credentials = renewed(role)
 	}
 	return cfg, nil
 }
 
-// rereadAfter is the time after which the shared files are read again.
-const rereadAfter = 10 * time.Second
+// renewed replaces the cache of the SDK, which does not report why it keeps old credentials.
+func renewed(p aws.CredentialsProvider) aws.CredentialsProviderFunc {
+	return renewing.New("AWS", func(ctx context.Context) (aws.Credentials, time.Time, error) {
+		v, err := p.Retrieve(ctx)
+		var response interface{ HTTPStatusCode() int }
+		if errors.As(err, &response) {
+			err = renewing.WithStatus(err, response.HTTPStatusCode())
+		}
+		if !v.CanExpire {
+			return v, time.Time{}, err
+		}
+		return v, v.Expires, err
+	}).Get
+}
 
 // rereading follows a key that is rotated in the shared files, which the SDK reads only once. Credentials with an end
 // renew themselves, unless the key behind them has changed, so the files are also read after a failure.
 func rereading(current aws.CredentialsProvider, options []func(*config.LoadOptions) error) aws.CredentialsProviderFunc {
 	return func(ctx context.Context) (aws.Credentials, error) { // its cache makes one call at a time
+		if cache, ok := current.(*aws.CredentialsCache); ok {
+			cache.Invalidate() // it would hide a failure of the service
+		}
 		v, err := current.Retrieve(ctx)
 		if err != nil || !v.CanExpire {
 			// A file that is being rewritten may be empty, and must not lead to the role of the machine.
@@ -68,9 +83,6 @@ func rereading(current aws.CredentialsProvider, options []func(*config.LoadOptio
 				current = cfg.Credentials
 				v, err = current.Retrieve(ctx)
 			}
-		}
-		if !v.CanExpire {
-			v.CanExpire, v.Expires = true, time.Now().Add(rereadAfter)
 		}
 		return v, err
 	}
@@ -82,6 +94,3 @@ func hasSharedKey(cfg aws.Config) bool {
 		return ok && (shared.Credentials.HasKeys() || shared.Source != nil)
 	})
 }
-
-// renewBefore is the time before their end at which credentials are renewed, so that none expires in flight.
-const renewBefore = 2 * time.Minute

@@ -8,6 +8,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/ringctl/ringctl/internal/support/renewing"
 )
 
 func TestARotatedKeyIsRead(t *testing.T) {
@@ -28,7 +30,7 @@ func TestARotatedKeyIsRead(t *testing.T) {
 		}
 		for _, c := range [][2]string{{"first", "first"}, {"", "first"}, {"second", "second"}} {
 			written := write(c[0])
-			time.Sleep(rereadAfter + time.Second)
+			time.Sleep(renewing.Reread + time.Second)
 			if got, err := cfg.Credentials.Retrieve(t.Context()); got.AccessKeyID != c[1] {
 				t.Errorf("with %q in the file: got %q and %v, want %q", c[0], got.AccessKeyID, errors.Join(written, err), c[1])
 			}

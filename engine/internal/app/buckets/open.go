@@ -25,6 +25,8 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/support/lru"
 	"github.com/ringctl/ringctl/engine/internal/upkeep/backup"
 	"github.com/ringctl/ringctl/internal/spans/tenant"
+	"github.com/ringctl/ringctl/internal/support/backoff"
+	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
 // Storage is the bucket of a process, with what the process knows about its content.
@@ -60,6 +62,9 @@ func Open(ctx context.Context, cfg *config.Config, m Memory, p *lifecycle.Proces
 	}
 	if err := s.openDisks(); err != nil {
 		return nil, err
+	}
+	if c.Backend != "local" {
+		s.Bucket = &listedBlocks{Bucket: s.Bucket, log: s.log}
 	}
 	s.nameForeignEntries(&c.BucketConfig)
 	if err := s.viewBackup(ctx); err != nil {
@@ -119,10 +124,11 @@ func (s *Storage) OpenAnother(ctx context.Context, c *config.BucketConfig) (buck
 const outageTimeout = 10 * time.Second
 
 // openDespiteOutage opens a bucket. A process that takes spans starts although the store is down, because it keeps
-// them on its disk meanwhile. Wrong credentials or a missing bucket stop every process.
+// them on its disk meanwhile. Other processes wait for the store. Wrong credentials or a missing bucket stop
+// every process.
 func (s *Storage) openDespiteOutage(ctx context.Context, c *config.BucketConfig) (bucket.Bucket, error) {
 	if !s.takesSpans() {
-		return OpenBucket(ctx, c)
+		return s.awaitBucket(ctx, c)
 	}
 	limited, cancel := context.WithTimeout(ctx, outageTimeout)
 	defer cancel()
@@ -133,6 +139,21 @@ func (s *Storage) openDespiteOutage(ctx context.Context, c *config.BucketConfig)
 		return b, nil
 	}
 	return b, err
+}
+
+// awaitBucket opens a bucket as soon as the store is up.
+func (s *Storage) awaitBucket(ctx context.Context, c *config.BucketConfig) (bucket.Bucket, error) {
+	pauses := backoff.Policy{First: time.Second, Max: 15 * time.Second, Jitter: 0.5}
+	for try := 0; ; try++ {
+		b, err := OpenBucket(ctx, c)
+		if !errors.Is(err, bucket.ErrDown) || ctx.Err() != nil {
+			return b, err
+		}
+		s.log.Error("waiting for the bucket; this process starts when the store is back", "err", err)
+		if clock.Sleep(ctx, pauses.Delay(try)) != nil {
+			return nil, errors.Join(ctx.Err(), err)
+		}
+	}
 }
 
 // takesSpans reports whether the process is on the write path.

@@ -29,6 +29,7 @@ func WatchLifecycleRules(
 		case "s3":
 			root = c.S3.Prefix
 			rules, err = s3.LifecycleRules(ctx, c.S3)
+			warnOfDeleteMarkers(ctx, c.S3, log)
 		case "gcs":
 			root = c.GCS.Prefix
 			rules, err = gcs.LifecycleRules(ctx, c.GCS)
@@ -46,5 +47,17 @@ func WatchLifecycleRules(
 		if clock.Sleep(ctx, lifecyclePoll) != nil {
 			return nil
 		}
+	}
+}
+
+// warnOfDeleteMarkers warns if a bucket keeps a marker for each deleted object. Listings must skip these markers.
+func warnOfDeleteMarkers(ctx context.Context, c s3.Config, log *slog.Logger) {
+	collects, err := s3.CollectsDeleteMarkers(ctx, c)
+	if err != nil {
+		log.Debug("cannot check the versioning of the bucket", "err", err)
+	}
+	if collects {
+		log.Warn("the bucket has versioning and keeps its delete markers, so its listings get slower every day; " +
+			"add a lifecycle rule with NoncurrentVersionExpiration and ExpiredObjectDeleteMarker")
 	}
 }

@@ -48,7 +48,7 @@ func Open(ctx context.Context, api API, client *Client, place, prefix string) (*
 	}
 	if _, _, err := api.List(ctx, b.prefix, ""); err != nil {
 		failed := new(StatusError)
-		if errors.As(err, &failed) && failed.Code == http.StatusNotFound {
+		if errors.As(err, &failed) && failed.Code == http.StatusNotFound && failed.IsFromStore {
 			return nil, fmt.Errorf("open %s: %w: %w", place, bucket.ErrNoBucket, err)
 		}
 		if err = bucket.Outage(b.wrapError(ctx, "open", "", err), failed.Code); errors.Is(err, bucket.ErrDown) {
@@ -67,6 +67,8 @@ func (b *Bucket) wrapError(ctx context.Context, op, name string, err error) erro
 		return nil
 	case ctx.Err() != nil && !errors.Is(err, ctx.Err()):
 		err = fmt.Errorf("%w: %w", ctx.Err(), err)
+	case errors.As(err, &failed) && failed.Code == http.StatusNotFound && !failed.IsFromStore && !b.lacks(ctx, op, name):
+		err = fmt.Errorf("%w: %w", bucket.ErrNotTheStore, err)
 	case errors.As(err, &failed) && failed.Code == http.StatusNotFound:
 		err = fmt.Errorf("%w: %w", bucket.ErrNotFound, err)
 	case errors.As(err, &failed) && (failed.Code == http.StatusForbidden || failed.Code == http.StatusUnauthorized):
@@ -78,6 +80,15 @@ func (b *Bucket) wrapError(ctx context.Context, op, name string, err error) erro
 		return fmt.Errorf("%s %s: %w", op, b.place, err)
 	}
 	return fmt.Errorf("%s %q in %s: %w", op, b.prefix+name, b.place, err)
+}
+
+// lacks reports whether an operation was about an existing object, and a listing shows that the object is missing.
+func (b *Bucket) lacks(ctx context.Context, op, name string) bool {
+	if op == "open" || op == "list" || op == "put" {
+		return false
+	}
+	isListed, err := bucket.Lists(ctx, b, name)
+	return err == nil && !isListed
 }
 
 // Put implements bucket.Bucket.

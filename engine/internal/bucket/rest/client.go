@@ -7,6 +7,7 @@ import (
 	"bytes"
 	"context"
 	"crypto/tls"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -16,11 +17,10 @@ import (
 	"strings"
 	"time"
 
-	"golang.org/x/oauth2"
-
 	"github.com/ringctl/ringctl/engine/internal/bucket/bucketio"
 	"github.com/ringctl/ringctl/internal/support/backoff"
 	"github.com/ringctl/ringctl/internal/support/clock"
+	"github.com/ringctl/ringctl/internal/support/renewing"
 )
 
 const (
@@ -53,9 +53,9 @@ func NewClient(sign func(*http.Request) error, secure *tls.Config) *Client {
 }
 
 // Bearer returns a function that signs requests with tokens of OAuth 2.
-func Bearer(tokens oauth2.TokenSource) func(*http.Request) error {
+func Bearer(tokens renewing.Tokens) func(*http.Request) error {
 	return func(r *http.Request) error {
-		token, err := tokens.Token()
+		token, err := tokens.Get(r.Context())
 		if err == nil {
 			token.SetAuthHeader(r)
 		}
@@ -76,6 +76,8 @@ type Request struct {
 type StatusError struct {
 	Code    int
 	Message string
+	// IsFromStore is true if the response has a header or a body by which the stores differ from a proxy before them.
+	IsFromStore bool
 }
 
 // Error implements error.
@@ -96,7 +98,8 @@ func (c *Client) Do(ctx context.Context, r Request) (*http.Response, error) {
 			return resp, nil
 		}
 		var failed *StatusError
-		if errors.As(err, &failed) && !failed.temporary() || try == attempts || ctx.Err() != nil {
+		isFinal := (errors.As(err, &failed) && !failed.temporary()) || errors.Is(err, renewing.ErrRefused)
+		if isFinal || try == attempts || ctx.Err() != nil {
 			return nil, err
 		}
 		if clock.Sleep(ctx, pauses.Delay(try-1)) != nil {
@@ -127,7 +130,13 @@ func (c *Client) once(ctx context.Context, r Request) (*http.Response, error) {
 	}
 	defer resp.Body.Close()
 	text, _ := io.ReadAll(io.LimitReader(resp.Body, maxMessage))
-	return nil, &StatusError{resp.StatusCode, strings.Join(strings.Fields(string(text)), " ")}
+	return nil, &StatusError{resp.StatusCode, strings.Join(strings.Fields(string(text)), " "), isFromStore(resp, text)}
+}
+
+func isFromStore(resp *http.Response, body []byte) bool {
+	var google struct{ Error struct{ Code int } }
+	return resp.Header.Get("X-Ms-Request-Id") != "" || resp.Header.Get("X-Guploader-Uploadid") != "" ||
+		(json.Unmarshal(body, &google) == nil && google.Error.Code == resp.StatusCode)
 }
 
 // Call sends a request and returns the header and the whole body of the response.

@@ -188,10 +188,30 @@ func TestInterruptedBody(t *testing.T) {
 func TestErrors(t *testing.T) {
 	for code, want := range map[int]error{http.StatusForbidden: bucket.ErrDenied, http.StatusNotFound: bucket.ErrNoBucket} {
 		s := newStore(t)
-		s.fault = func(w http.ResponseWriter) bool { http.Error(w, "why", code); return true }
+		s.fault = func(w http.ResponseWriter) bool {
+			w.Header().Set("X-Ms-Request-Id", "1")
+			http.Error(w, "why", code)
+			return true
+		}
 		_, err := Open(t.Context(), s, s.client, "the test store", "")
 		if !errors.Is(err, want) || !strings.Contains(err.Error(), "the test store") || !strings.Contains(err.Error(), "why") {
 			t.Errorf("status %d: %v", code, err)
+		}
+	}
+}
+
+func TestAProxyWithoutARouteHidesNoObject(t *testing.T) {
+	s := newStore(t)
+	s.fault = func(w http.ResponseWriter) bool { http.Error(w, "no route", http.StatusNotFound); return true }
+	b, err := Open(t.Context(), s, s.client, "the test store", "")
+	if !errors.Is(err, bucket.ErrDown) {
+		t.Fatalf("got %v, want an outage", err)
+	}
+	_, getErr := bucket.ReadAll(t.Context(), b, "a", 1)
+	_, statErr := b.Stat(t.Context(), "a")
+	for _, err := range []error{getErr, statErr, b.Delete(t.Context(), "a")} {
+		if err == nil || errors.Is(err, bucket.ErrNotFound) {
+			t.Errorf("got %v, want an error that does not call the object missing", err)
 		}
 	}
 }

@@ -3,15 +3,15 @@ package s3
 import (
 	"context"
 	"fmt"
-	"time"
+	"net/http"
 
-	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/minio/minio-go/v7/pkg/credentials"
 
 	"github.com/ringctl/ringctl/internal/support/awsauth"
+	"github.com/ringctl/ringctl/internal/support/renewing"
 )
 
-func (c *Config) credentials(ctx context.Context) (*credentials.Credentials, error) {
+func (c *Config) credentials(ctx context.Context, transport http.RoundTripper) (*credentials.Credentials, error) {
 	var p credentials.Provider
 	switch {
 	case c.AccessKey != "":
@@ -22,11 +22,13 @@ func (c *Config) credentials(ctx context.Context) (*credentials.Credentials, err
 		if err != nil {
 			return nil, fmt.Errorf("s3: %w", err)
 		}
-		p = sdkProvider{sdk.Credentials}
+		p = cached(func(ctx context.Context) (credentials.Value, error) {
+			v, err := sdk.Credentials.Retrieve(ctx)
+			return credentials.Value{AccessKeyID: v.AccessKeyID, SecretAccessKey: v.SecretAccessKey,
+				SessionToken: v.SessionToken, SignerType: credentials.SignatureV4}, err
+		})
 	default:
-		p = &credentials.Chain{Providers: []credentials.Provider{
-			&credentials.EnvAWS{}, &credentials.EnvMinio{}, &credentials.FileAWSCredentials{}, &credentials.IAM{},
-		}}
+		p = cached(renewing.New("S3", (&chain{transport: transport, role: new(credentials.IAM)}).fetch).Get)
 	}
 	if c.SignatureV2 {
 		p = signatureV2{p}
@@ -34,22 +36,21 @@ func (c *Config) credentials(ctx context.Context) (*credentials.Credentials, err
 	return credentials.New(p), nil
 }
 
-// sdkProvider passes on the credentials of the AWS SDK.
-type sdkProvider struct{ sdk aws.CredentialsProvider }
+// cached passes on credentials that have a cache of their own.
+type cached func(context.Context) (credentials.Value, error)
 
-// IsExpired implements credentials.Provider. The SDK has the cache.
-func (sdkProvider) IsExpired() bool { return true }
+// IsExpired implements credentials.Provider.
+func (cached) IsExpired() bool { return true }
 
 // Retrieve implements credentials.Provider.
-func (p sdkProvider) Retrieve() (credentials.Value, error) { return p.RetrieveWithCredContext(nil) }
+func (get cached) Retrieve() (credentials.Value, error) { return get.RetrieveWithCredContext(nil) }
 
 // RetrieveWithCredContext implements credentials.Provider.
-func (p sdkProvider) RetrieveWithCredContext(*credentials.CredContext) (credentials.Value, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-	defer cancel()
-	v, err := p.sdk.Retrieve(ctx)
-	return credentials.Value{AccessKeyID: v.AccessKeyID, SecretAccessKey: v.SecretAccessKey, SessionToken: v.SessionToken,
-		SignerType: credentials.SignatureV4}, err
+func (get cached) RetrieveWithCredContext(cc *credentials.CredContext) (credentials.Value, error) {
+	if cc == nil || cc.Context == nil {
+		return get(context.Background())
+	}
+	return get(cc.Context)
 }
 
 // signatureV2 makes requests use version 2 of the signature.

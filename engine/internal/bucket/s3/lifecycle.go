@@ -3,6 +3,7 @@ package s3
 import (
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/minio/minio-go/v7"
@@ -46,4 +47,35 @@ func LifecycleRules(ctx context.Context, c Config) ([]bucket.LifecycleRule, erro
 		}
 	}
 	return rules, nil
+}
+
+// CollectsDeleteMarkers reports whether the bucket has versioning, and no rules that remove the old versions and the
+// delete markers of all objects of tempod.
+func CollectsDeleteMarkers(ctx context.Context, c Config) (bool, error) {
+	b, err := Open(ctx, c)
+	if err != nil {
+		return false, err
+	}
+	versioning, err := b.core.GetBucketVersioning(ctx, b.name)
+	if err != nil {
+		return false, b.wrapError(ctx, "read the versioning of", "", err)
+	}
+	if !versioning.Enabled() && !versioning.Suspended() { // a deletion leaves a marker in both states
+		return false, nil
+	}
+	all, err := b.core.GetBucketLifecycle(ctx, b.name)
+	if minio.ToErrorResponse(err).Code == "NoSuchLifecycleConfiguration" {
+		return true, nil
+	}
+	if err != nil {
+		return false, b.wrapError(ctx, "read the lifecycle rules of", "", err)
+	}
+	var removesVersions, removesMarkers bool
+	for _, r := range all.Rules {
+		if r.Status == "Enabled" && strings.HasPrefix(b.prefix, r.Prefix+r.RuleFilter.Prefix+r.RuleFilter.And.Prefix) {
+			removesVersions = removesVersions || r.NoncurrentVersionExpiration.NoncurrentDays > 0
+			removesMarkers = removesMarkers || r.Expiration.DeleteMarker.IsEnabled() || r.Expiration.Days > 0
+		}
+	}
+	return !removesVersions || !removesMarkers, nil
 }

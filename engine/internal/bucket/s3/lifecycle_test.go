@@ -36,3 +36,33 @@ func TestLifecycleRulesAreThoseThatTakeObjects(t *testing.T) {
 		t.Errorf("got %+v, %v; want %+v", got, err, want)
 	}
 }
+
+func TestAVersionedBucketNeedsRulesForItsMarkers(t *testing.T) {
+	const (
+		versions = "<NoncurrentVersionExpiration><NoncurrentDays>7</NoncurrentDays></NoncurrentVersionExpiration>"
+		markers  = "<Expiration><ExpiredObjectDeleteMarker>true</ExpiredObjectDeleteMarker></Expiration>"
+	)
+	for _, c := range []struct {
+		versioning, rule string
+		want             bool
+	}{
+		{"", "", false}, {"Enabled", "", true}, {"Suspended", versions, true}, {"Enabled", markers, true},
+		{"Enabled", versions + markers, false}, {"Enabled", "<Prefix>other/</Prefix>" + versions + markers, true},
+	} {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			body := "<ListBucketResult></ListBucketResult>"
+			if r.URL.Query().Has("lifecycle") {
+				body = "<LifecycleConfiguration><Rule><Status>Enabled</Status>" + c.rule + "</Rule></LifecycleConfiguration>"
+			} else if r.URL.Query().Has("versioning") {
+				body = "<VersioningConfiguration><Status>" + c.versioning + "</Status></VersioningConfiguration>"
+			}
+			_, _ = io.WriteString(w, body)
+		}))
+		got, err := s3.CollectsDeleteMarkers(t.Context(), s3.Config{Bucket: "traces", Region: "r", Prefix: "prod",
+			Endpoint: server.Listener.Addr().String(), AccessKey: "a", SecretKey: "s", Insecure: true})
+		server.Close()
+		if got != c.want || err != nil {
+			t.Errorf("%+v: got %t and %v", c, got, err)
+		}
+	}
+}

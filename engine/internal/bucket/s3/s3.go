@@ -55,7 +55,7 @@ func Open(ctx context.Context, c Config) (*Bucket, error) {
 }
 
 func open(ctx context.Context, c Config, transport http.RoundTripper) (*Bucket, error) {
-	creds, err := c.credentials(ctx)
+	creds, err := c.credentials(ctx, transport)
 	if err != nil {
 		return nil, err
 	}
@@ -138,7 +138,9 @@ func (b *Bucket) wrapError(ctx context.Context, op, name string, err error) erro
 	case ctx.Err() != nil && !errors.Is(err, ctx.Err()):
 		err = fmt.Errorf("%w: %w", ctx.Err(), err)
 	case errors.As(err, &s3err):
-		if cause := causeOf(&s3err); cause != nil {
+		if s3err.StatusCode == http.StatusNotFound && !isFromStore(&s3err) {
+			err = bucket.ErrNotTheStore // the library has made up the message
+		} else if cause := causeOf(&s3err); cause != nil {
 			err = fmt.Errorf("%w: %w", cause, err)
 		}
 	}
@@ -147,6 +149,22 @@ func (b *Bucket) wrapError(ctx context.Context, op, name string, err error) erro
 	}
 	return fmt.Errorf("%s %q in bucket %q at %s: %w", op, b.prefix+name, b.name, b.host, err)
 }
+
+// wrapObjectError is wrapError for a request about one object. The error wraps [bucket.ErrNotFound] only if the store
+// itself has said so, in the response or in a listing.
+func (b *Bucket) wrapObjectError(ctx context.Context, op, name string, err error) error {
+	wrapped := b.wrapError(ctx, op, name, err)
+	hidesAbsence := op != "delete" && minio.ToErrorResponse(err).Code == "AccessDenied"
+	if hidesAbsence || errors.Is(wrapped, bucket.ErrNotTheStore) {
+		if isListed, failed := bucket.Lists(ctx, b, name); failed == nil && !isListed {
+			return b.wrapError(ctx, op, name, bucket.ErrNotFound)
+		}
+	}
+	return wrapped
+}
+
+// isFromStore reports whether an error had the body or the header of S3's errors.
+func isFromStore(e *minio.ErrorResponse) bool { return e.XMLName.Local != "" || e.RequestID != "" }
 
 func causeOf(e *minio.ErrorResponse) error {
 	switch e.Code {
@@ -174,7 +192,7 @@ func (b *Bucket) Get(ctx context.Context, name string) (io.ReadCloser, error) {
 	}
 	body, _, _, err := b.core.GetObject(ctx, b.name, key, minio.GetObjectOptions{ServerSideEncryption: b.sse})
 	if err != nil {
-		return nil, b.wrapError(ctx, "get", name, err)
+		return nil, b.wrapObjectError(ctx, "get", name, err)
 	}
 	return body, nil
 }
@@ -196,7 +214,8 @@ func (b *Bucket) ReadAt(ctx context.Context, name string, p []byte, off int64) (
 			return n, io.EOF
 		}
 		var s3err minio.ErrorResponse
-		if errors.As(err, &s3err) || errors.Is(err, bucket.ErrName) || ctx.Err() != nil || try == readAttempts {
+		isFinal := errors.As(err, &s3err) || errors.Is(err, bucket.ErrName) || errors.Is(err, bucket.ErrNotFound)
+		if isFinal || ctx.Err() != nil || try == readAttempts {
 			return n, err
 		}
 	}
@@ -219,7 +238,7 @@ func (b *Bucket) readRange(ctx context.Context, name string, p []byte, off int64
 		if errors.As(err, &s3err) && s3err.StatusCode == http.StatusRequestedRangeNotSatisfiable {
 			return 0, io.EOF
 		}
-		return 0, b.wrapError(ctx, "read", name, err)
+		return 0, b.wrapObjectError(ctx, "read", name, err)
 	}
 	defer body.Close()
 	n, err := io.ReadFull(body, p)
@@ -264,7 +283,7 @@ func (b *Bucket) Delete(ctx context.Context, name string) error {
 		return err
 	}
 	if err := b.core.Client.RemoveObject(ctx, b.name, key, minio.RemoveObjectOptions{}); err != nil {
-		if err = b.wrapError(ctx, "delete", name, err); !errors.Is(err, bucket.ErrNotFound) {
+		if err = b.wrapObjectError(ctx, "delete", name, err); !errors.Is(err, bucket.ErrNotFound) {
 			return err
 		}
 	}
@@ -279,7 +298,7 @@ func (b *Bucket) Stat(ctx context.Context, name string) (bucket.Object, error) {
 	}
 	info, err := b.core.Client.StatObject(ctx, b.name, key, minio.StatObjectOptions{ServerSideEncryption: b.sse})
 	if err != nil {
-		return bucket.Object{}, b.wrapError(ctx, "stat", name, err)
+		return bucket.Object{}, b.wrapObjectError(ctx, "stat", name, err)
 	}
 	return bucket.Object{Name: name, Size: info.Size, Modified: info.LastModified}, nil
 }

@@ -3,16 +3,15 @@ package azureauth
 
 import (
 	"context"
-	"time"
+	"errors"
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 	"github.com/Azure/azure-sdk-for-go/sdk/azidentity"
 	"golang.org/x/oauth2"
-)
 
-// renewBefore is the time before their end at which tokens are renewed.
-const renewBefore = 2 * time.Minute
+	"github.com/ringctl/ringctl/internal/support/renewing"
+)
 
 // ManagedIdentity returns the identity of the machine, app or container. Without a client ID it is the
 // system-assigned one.
@@ -24,23 +23,13 @@ func ManagedIdentity(clientID string) (azcore.TokenCredential, error) {
 	return azidentity.NewManagedIdentityCredential(&o)
 }
 
-// Tokens returns the tokens of a credential for a scope. Each is reused until shortly before its end.
-func Tokens(credential azcore.TokenCredential, scope string) oauth2.TokenSource {
-	return oauth2.ReuseTokenSourceWithExpiry(nil, tokenSource{credential, scope}, renewBefore)
-}
-
-type tokenSource struct {
-	credential azcore.TokenCredential
-	scope      string
-}
-
-// Token implements oauth2.TokenSource.
-func (a tokenSource) Token() (*oauth2.Token, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-	defer cancel()
-	token, err := a.credential.GetToken(ctx, policy.TokenRequestOptions{Scopes: []string{a.scope}})
-	if err != nil {
-		return nil, err
-	}
-	return &oauth2.Token{AccessToken: token.Token, TokenType: "Bearer", Expiry: token.ExpiresOn}, nil
+// Tokens returns the tokens of a credential for a scope.
+func Tokens(credential azcore.TokenCredential, scope string) renewing.Tokens {
+	return renewing.NewTokens("Azure", func(ctx context.Context) (*oauth2.Token, error) {
+		token, err := credential.GetToken(ctx, policy.TokenRequestOptions{Scopes: []string{scope}})
+		if failed, ok := errors.AsType[*azidentity.AuthenticationFailedError](err); ok && failed.RawResponse != nil {
+			err = renewing.WithOAuthStatus(err, failed.RawResponse.StatusCode)
+		}
+		return &oauth2.Token{AccessToken: token.Token, TokenType: "Bearer", Expiry: token.ExpiresOn}, err
+	})
 }
