@@ -54,6 +54,8 @@ func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, err.Error(), known.status)
 	case errors.Is(err, bucket.ErrNotFound):
 		http.Error(w, "the tenant has no overrides of its own", http.StatusNotFound)
+	case errors.Is(err, errClaimed):
+		http.Error(w, err.Error(), http.StatusServiceUnavailable)
 	case errors.Is(err, errVersion):
 		http.Error(w, err.Error(), http.StatusPreconditionFailed)
 	default:

@@ -160,9 +160,16 @@ func versionOf(text []byte) string {
 type editFunc func(old tenant.Settings, version string) (tenant.Settings, error)
 
 // change replaces the settings of a tenant by what edit returns, nil removes them. It returns the new settings and their
-// version. Two processes that change the settings of one tenant in the same moment do not notice each other.
+// version. No other process changes them in between.
 // With keepsOld, edit builds on the old settings, which must then be valid.
 func (s *Store) change(ctx context.Context, id string, keepsOld bool, edit editFunc) (tenant.Settings, string, error) {
+	ctx, cancel := context.WithTimeout(ctx, changeTimeout)
+	defer cancel()
+	release, err := s.claim(ctx, id)
+	if err != nil {
+		return nil, "", err
+	}
+	defer release()
 	s.writing.Lock()
 	defer s.writing.Unlock()
 	old, version, err := s.get(ctx, id)
