@@ -139,7 +139,7 @@ func (e *Engine) openDistributor() error {
 	}
 	e.receiver, err = receiver.Open(receiver.Config{
 		Endpoints: endpoints, Kafka: rc.Kafka, MaxMessage: rc.MaxMessageBytes, MultiTenant: e.cfg.MultiTenant,
-		Tokens: e.ports.Tokens, Listen: e.ports.Bind,
+		Tokens: e.ports.Tokens, Listen: e.ports.Bind, Stopping: e.life.Ready.Stopping,
 	}, func(ctx context.Context, tenantID string, otlp []byte) (receiver.Outcome, error) {
 		e.rings.AwaitFirstView(ctx)
 		out, err := d.Push(ctx, tenantID, otlp)

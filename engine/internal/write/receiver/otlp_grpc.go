@@ -86,7 +86,7 @@ func (r *Receiver) grpcServer(e Endpoint, desc *grpc.ServiceDesc, exports grpcEx
 	srv := grpcserve.New(shutdownTimeout, opts...)
 	exports.from, exports.e = e.source(), &e
 	srv.RegisterService(desc, exports)
-	healthpb.RegisterHealthServer(srv, health.NewServer())
+	healthpb.RegisterHealthServer(srv, healthServer{health.NewServer(), r.cfg.Stopping})
 	return srv
 }
 

@@ -77,6 +77,8 @@ type Config struct {
 	Tokens      *auth.Tokens // nil: senders need no token
 	// Listen opens the port of a protocol over TCP. Nil: net.Listen.
 	Listen func(addr string) (net.Listener, error)
+	// Stopping reports whether the shutdown of the process has begun. Nil: never.
+	Stopping func() bool
 }
 
 // DefaultMaxMessage is the default of Config.MaxMessage, the largest record that
@@ -122,6 +124,9 @@ func Open(cfg Config, sink Sink, log *slog.Logger, reg prometheus.Registerer) (*
 }
 
 func newReceiver(cfg Config, sink Sink, log *slog.Logger, reg prometheus.Registerer) *Receiver {
+	if cfg.Stopping == nil {
+		cfg.Stopping = func() bool { return false }
+	}
 	size := cfg.largest()
 	return &Receiver{cfg: cfg, sink: sink, log: log, metrics: newMetrics(reg), refusals: newRefusals(log, reg),
 		memory: newMemory(size), translated: newMemory(size), decompressor: newDecompressor(size), translator: translator.New()}
