@@ -8,6 +8,8 @@ spec:
   template:
     metadata:
       labels: {{- merge (include "ringctl.selectorLabels" . | fromYaml) .Values.podLabels | toYaml | nindent 8 }}
+      annotations: # the API server is outside a service mesh, and calls the webhook with TLS of its own
+        traffic.sidecar.istio.io/excludeInboundPorts: {{ .Values.webhookPort | default 9443 | quote }}
     spec:
       {{- include "ringctl.podSettings" . | nindent 6 }}
       topologySpreadConstraints:

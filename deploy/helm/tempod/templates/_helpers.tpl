@@ -110,6 +110,7 @@ spec:
 
 {{- define "tempod.receiverPorts" -}}
 {{- range .receivers }}
-- {name: {{ .name }}, port: {{ .servicePort }}, targetPort: {{ .name }}, protocol: {{ .protocol }}{{ if hasSuffix "grpc" .name }}, appProtocol: grpc{{ end }}}
+- {name: {{ .name }}, port: {{ .servicePort }}, targetPort: {{ .name }}, protocol: {{ .protocol }}
+  {{- if and $.secured (eq .protocol "TCP") }}{{ $.secured }}{{ else if hasSuffix "grpc" .name }}, appProtocol: grpc{{ end }}}
 {{- end }}
 {{- end -}}

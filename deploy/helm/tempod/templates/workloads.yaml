@@ -134,8 +134,8 @@ spec:
             {{- end }}
             {{- end }}
           {{- $ready := dict "path" "/ready" "port" "http-metrics" "scheme" (ternary "HTTPS" "HTTP" $root.Values.tls.enabled) | toJson }}
-          startupProbe: {httpGet: {{ $ready }}, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 300}
-          readinessProbe: {httpGet: {{ $ready }}, periodSeconds: 5, timeoutSeconds: 5}
+          {{- /* No probe restarts the container: a pod is also unready while the bucket, Kafka or other pods are down. */}}
+          readinessProbe: {httpGet: {{ $ready }}, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 7}
           securityContext: {{- toYaml $v.containerSecurityContext | nindent 12 }}
           resources: {{- toYaml $s.resources | nindent 12 }}
           {{- with $s.lifecycle }}
