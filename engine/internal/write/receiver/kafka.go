@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"net"
 	"slices"
 	"strconv"
@@ -17,6 +16,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/ringctl/ringctl/internal/support/backoff"
+	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
 // kafkaReader reads topics as a member of a consumer group. An offset is committed once the spans before it are stored.
@@ -25,6 +25,11 @@ type kafkaReader struct {
 	cfg    KafkaConfig
 	client *kgo.Client
 	opened chan struct{} // closed once client is set; the client joins its group before that
+
+	progress       progress
+	catchUpOptions []kgo.Opt
+	toStart        []string      // tenants whose own reader is due; guarded by the lock of the progress
+	wake           chan struct{} // signals that toStart has grown
 }
 
 // fetchBytes bounds the records that wait in memory.
@@ -35,22 +40,24 @@ func (r *Receiver) openKafka(cfg KafkaConfig) (server, error) {
 	if err != nil {
 		return server{}, err
 	}
+	// If the records at an offset have expired, the oldest records that are left come next.
+	options = append(options, kgo.WithHooks(connectionLog{r.refusals}), kgo.MaxConcurrentFetches(1),
+		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))
+	k := &kafkaReader{r: r, cfg: cfg, opened: make(chan struct{}), wake: make(chan struct{}, 1),
+		progress: progress{partitions: map[topicPartition]*assignment{}, catchingUp: map[string]bool{}},
+		catchUpOptions: append(slices.Clone(options), kgo.FetchMaxBytes(catchUpBytes),
+			kgo.FetchMaxPartitionBytes(catchUpBytes), kgo.FetchMaxWait(catchUpPoll))}
 	start := kgo.NewOffset().AtEnd()
 	if cfg.InitialOffset == "earliest" {
 		start = kgo.NewOffset().AtStart()
 	}
 	options = append(options, kgo.ConsumeTopics(cfg.Traces.Topics...), kgo.ConsumerGroup(cfg.GroupID),
 		kgo.ConsumeStartOffset(start),
-		kgo.FetchMaxBytes(fetchBytes), kgo.FetchMaxPartitionBytes(fetchBytes/4), kgo.MaxConcurrentFetches(1), kgo.AutoCommitMarks(), kgo.BlockRebalanceOnPoll())
+		kgo.FetchMaxBytes(fetchBytes), kgo.FetchMaxPartitionBytes(fetchBytes/4), kgo.DisableAutoCommit(),
+		kgo.BlockRebalanceOnPoll(), kgo.AdjustFetchOffsetsFn(k.resume), kgo.OnPartitionsRevoked(k.revoked),
+		kgo.OnPartitionsLost(k.lost))
 	if slices.ContainsFunc(cfg.Traces.Topics, func(t string) bool { return strings.HasPrefix(t, "^") }) {
 		options = append(options, kgo.ConsumeRegex())
-	}
-	options = append(options, kgo.WithHooks(connectionLog{r.refusals}))
-	// If the records at the group's offset have expired, the oldest records that are left come next.
-	options = append(options, kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))
-	k := &kafkaReader{r: r, cfg: cfg, opened: make(chan struct{})}
-	if cfg.hasDefaultGroup {
-		options = append(options, kgo.AdjustFetchOffsetsFn(k.continueFormerGroup))
 	}
 	client, err := kgo.NewClient(append(options, cfg.membership()...)...)
 	if err != nil {
@@ -76,13 +83,16 @@ func (l connectionLog) OnBrokerConnect(broker kgo.BrokerMetadata, _ time.Duratio
 
 func (k *kafkaReader) run(ctx context.Context) error {
 	defer k.client.CloseAllowingRebalance()
+	var background sync.WaitGroup
+	background.Go(func() { k.runCatchUps(ctx) })
+	background.Go(func() {
+		for clock.Sleep(ctx, commitInterval) == nil {
+			k.commit(ctx)
+		}
+	})
 	for ctx.Err() == nil {
 		fetches := k.client.PollRecords(ctx, 1000)
-		fetches.EachError(func(topic string, partition int32, err error) {
-			if ctx.Err() == nil {
-				k.r.log.Warn("cannot read from Kafka; retrying", "topic", topic, "partition", partition, "error", err)
-			}
-		})
+		k.logErrors(fetches)
 		var partitions sync.WaitGroup
 		fetches.EachPartition(func(p kgo.FetchTopicPartition) {
 			partitions.Go(func() { k.storeAll(ctx, p.Records) })
@@ -90,26 +100,63 @@ func (k *kafkaReader) run(ctx context.Context) error {
 		partitions.Wait()
 		k.client.AllowRebalance()
 	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), shutdownTimeout)
-	defer cancel()
-	if err := k.client.CommitMarkedOffsets(ctx); err != nil {
-		k.r.log.Warn("offsets not committed; their spans will be read again", "error", err)
-	}
+	background.Wait()
+	k.commit(context.WithoutCancel(ctx))
 	return nil
+}
+
+// runCatchUps runs the readers of the tenants that are behind, until ctx ends.
+func (k *kafkaReader) runCatchUps(ctx context.Context) {
+	var readers sync.WaitGroup
+	defer readers.Wait()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-k.wake:
+		}
+		k.progress.mu.Lock()
+		for _, tenantID := range k.toStart {
+			readers.Go(func() { k.catchUp(ctx, tenantID) })
+		}
+		k.toStart = nil
+		k.progress.mu.Unlock()
+	}
+}
+
+func (k *kafkaReader) logErrors(fetches kgo.Fetches) {
+	fetches.EachError(func(topic string, partition int32, err error) {
+		if !errors.Is(err, context.Canceled) && !errors.Is(err, context.DeadlineExceeded) {
+			k.r.log.Warn("cannot read from Kafka; retrying", "topic", topic, "partition", partition, "error", err)
+		}
+	})
 }
 
 // storeAll stores consecutive records of a partition. At shutdown, the next reader repeats those that are left.
 func (k *kafkaReader) storeAll(ctx context.Context, records []*kgo.Record) {
 	for _, record := range records {
-		if k.store(ctx, record) != nil {
+		if k.skipsBehind(record) {
+			continue
+		}
+		leaves := func(err error) bool { return status.Code(err) == codes.ResourceExhausted && k.leaveBehind(record) }
+		err := k.store(ctx, record, leaves)
+		if errors.Is(err, errLeft) {
+			continue
+		}
+		if err != nil {
 			return
 		}
-		k.client.MarkCommitRecords(record)
+		k.progress.mu.Lock()
+		k.progress.of(record).pass(record)
+		k.progress.mu.Unlock()
 	}
 }
 
-// store pushes a record until it is stored or can never be. It fails only when ctx ends.
-func (k *kafkaReader) store(ctx context.Context, record *kgo.Record) error {
+var errLeft = errors.New("the record is left to another reader")
+
+// store pushes a record until it is stored or can never be. It fails when ctx ends, and with errLeft if leaves returns
+// true for the error of an attempt.
+func (k *kafkaReader) store(ctx context.Context, record *kgo.Record, leaves func(error) bool) error {
 	pauses := backoff.Policy{First: 100 * time.Millisecond, Max: 10 * time.Second}
 	for retry := 0; ; retry++ {
 		err := k.push(ctx, record)
@@ -119,29 +166,38 @@ func (k *kafkaReader) store(ctx context.Context, record *kgo.Record) error {
 		case ctx.Err() != nil:
 			return ctx.Err()
 		}
-		k.r.refusals.turnedAway(status.Code(err).String(), err)
-		k.r.refusals.total.WithLabelValues("kafka", "kafka", status.Code(err).String()).Inc()
-		at := []any{slog.String("topic", record.Topic), slog.Int("partition", int(record.Partition)), slog.Int64("offset", record.Offset), slog.Any("error", err)}
-		if status.Code(err) == codes.InvalidArgument {
+		code := status.Code(err)
+		k.r.refusals.turnedAway(code.String(), err)
+		k.r.refusals.total.WithLabelValues("kafka", "kafka", code.String()).Inc()
+		at := []any{"topic", record.Topic, "partition", record.Partition, "offset", record.Offset, "error", err}
+		if code == codes.InvalidArgument {
 			k.r.log.Warn("skipped a record from Kafka", at...)
 			return nil
 		}
-		k.r.log.Warn("spans from Kafka not stored; retrying", at...)
-		select {
-		case <-ctx.Done():
-		case <-time.After(pauses.Delay(retry)):
+		if k.r.refusals.due(refusalKind{source{"kafka", "kafka"}, code.String()}) > 0 {
+			k.r.log.Warn("spans from Kafka not stored; retrying", at...)
+		}
+		if leaves(err) {
+			return errLeft
+		}
+		if err := clock.Sleep(ctx, pauses.Delay(retry)); err != nil {
+			return err
 		}
 	}
 }
 
-func (k *kafkaReader) push(ctx context.Context, record *kgo.Record) error {
-	org := ""
+// orgOf returns the tenant that a record names.
+func orgOf(record *kgo.Record) (org string) {
 	for _, h := range record.Headers {
 		if strings.EqualFold(h.Key, "X-Scope-OrgID") {
 			org = string(h.Value)
 		}
 	}
-	tenantID, err := k.r.tenantOf(org)
+	return org
+}
+
+func (k *kafkaReader) push(ctx context.Context, record *kgo.Record) error {
+	tenantID, err := k.r.tenantOf(orgOf(record))
 	if err != nil {
 		return tenantError{err}
 	}

@@ -23,8 +23,7 @@ type startOffsets = map[string]map[int32]kgo.Offset
 //
 // A receiver that replaces a member of that group would otherwise skip the records that arrived in between. It only
 // reads the offsets, so it never disturbs that group. While both groups run, both read a record, which counts once.
-func (k *kafkaReader) continueFormerGroup(ctx context.Context, starts startOffsets) (startOffsets, error) {
-	<-k.opened
+func (k *kafkaReader) continueFormerGroup(ctx context.Context, starts startOffsets) error {
 	var former kadm.OffsetResponses
 	for topic, partitions := range starts {
 		for partition, start := range partitions {
@@ -34,7 +33,7 @@ func (k *kafkaReader) continueFormerGroup(ctx context.Context, starts startOffse
 			if former == nil {
 				var err error
 				if former, err = k.formerOffsets(ctx); err != nil {
-					return nil, err // the client joins the group again
+					return err // the client joins the group again
 				}
 			}
 			if o, ok := former.Lookup(topic, partition); ok && k.continuesAt(o) {
@@ -44,7 +43,7 @@ func (k *kafkaReader) continueFormerGroup(ctx context.Context, starts startOffse
 			}
 		}
 	}
-	return starts, nil
+	return nil
 }
 
 // formerOffsets returns the offsets of formerGroup. A group that this client may not read was not its own.
