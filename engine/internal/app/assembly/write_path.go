@@ -110,10 +110,11 @@ func (e *Engine) openDistributor() error {
 	}
 	refusals := tracemarks.NewRefusalLog(e.storage.Marks)
 	e.life.Add("refusals", refusals.Run)
+	inflight := max(e.memory.shares.Exports, 2*int64(e.cfg.Distributor.Receivers.MaxMessageBytes))
 	d := distributor.New(distributor.Config{
 		Path: distributor.Path(e.cfg.Distributor.WritePath), PushTimeout: e.cfg.Distributor.Timeout,
 		RetryHint: e.cfg.Distributor.RetryHint, MaxTenants: e.cfg.Tenants.Max,
-		MaxInflight: max(e.memory.shares.Exports, 2*int64(e.cfg.Distributor.Receivers.MaxMessageBytes)),
+		MaxInflight: inflight,
 	}, distributor.Deps{
 		Ingesters: watched.Ingesters, LiveStores: watched.LiveStores, Partitions: watched.Partitions,
 		Pusher: pusher{e.peers}, Stored: e.forward(generators), SpanLog: spans,
@@ -140,6 +141,7 @@ func (e *Engine) openDistributor() error {
 	e.receiver, err = receiver.Open(receiver.Config{
 		Endpoints: endpoints, Kafka: rc.Kafka, MaxMessage: rc.MaxMessageBytes, MultiTenant: e.cfg.MultiTenant,
 		Tokens: e.ports.Tokens, Listen: e.ports.Bind, Stopping: e.life.Ready.Stopping,
+		Memory: int(inflight - inflight/8), // the rest is for small exports, which never wait
 	}, func(ctx context.Context, tenantID string, otlp []byte) (receiver.Outcome, error) {
 		e.rings.AwaitFirstView(ctx)
 		out, err := d.Push(ctx, tenantID, otlp)

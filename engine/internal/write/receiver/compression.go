@@ -1,9 +1,9 @@
 package receiver
 
 import (
-	"bufio"
 	"bytes"
 	"context"
+	"encoding/binary"
 	"fmt"
 	"io"
 	"net/http"
@@ -32,61 +32,58 @@ const (
 
 // decompressor reads exports in every compression of SDKs and the OpenTelemetry Collector.
 type decompressor struct {
-	memory   *memory // of exports that wait for a decoder
+	memory   *memory // of exports after their decompression
 	decoders *semaphore.Weighted
 	zstd     sync.Pool // *zstd.Decoder
 }
 
-func newDecompressor(maxExport int) *decompressor {
-	return &decompressor{memory: newMemory(maxExport), decoders: semaphore.NewWeighted(maxDecoders)}
+func newDecompressor(limit int) *decompressor {
+	return &decompressor{memory: &memory{limit: limit}, decoders: semaphore.NewWeighted(maxDecoders)}
 }
 
-// gzipReader is reused because its window and tables take tens of kilobytes, even for an export of one span.
+// gzipReaders are reused because their windows and tables take tens of kilobytes, even for an export of one span.
+var gzipReaders = sync.Pool{New: func() any { return new(gzipReader) }}
+
 type gzipReader struct {
 	gzip.Reader
-	input *bufio.Reader
-}
-
-var gzipReaders = sync.Pool{New: func() any { return &gzipReader{input: bufio.NewReaderSize(nil, streamWindow/4)} }}
-
-func (z *gzipReader) release() {
-	z.input.Reset(nil) // the pool must not keep the request
-	gzipReaders.Put(z)
+	input bytes.Reader
 }
 
 // read reads an export of at most limit bytes into the memory of g. declared is its encoded size, if that is known.
-func (d *decompressor) read(ctx context.Context, g *grant, encoding string, r io.Reader, declared, limit int) (_ []byte, err error) {
+//
+// A compressed export arrives whole before it is decompressed. So a slow sender occupies only what it has sent, and
+// neither a decoder nor the far larger memory of the result.
+func (d *decompressor) read(
+	ctx context.Context, g *grant, encoding string, r io.Reader, declared, limit int,
+) ([]byte, error) {
 	switch encoding {
 	case "", "identity":
 		return g.read(ctx, r, declared, limit)
-	case "gzip":
-		z, _ := gzipReaders.Get().(*gzipReader)
-		defer z.release()
-		z.input.Reset(r)
-		r, err = &z.Reader, z.Reset(z.input)
-	case "deflate", "zlib": // "deflate" is the zlib format (RFC 9110, 8.4.1.2)
-		r, err = zlib.NewReader(r)
-	case "zstd", "snappy", "x-snappy-framed", "lz4":
-		// The export arrives first, so that a slow sender occupies no decoder.
-		waiting := &grant{m: d.memory, abort: g.abort}
-		defer waiting.release()
-		packed, err := waiting.read(ctx, r, declared, limit)
-		if err != nil {
-			return nil, err
-		}
-		g.abort = nil
-		return d.decode(ctx, g, encoding, packed, limit)
+	case "gzip", "deflate", "zlib", "zstd", "snappy", "x-snappy-framed", "lz4":
 	default:
 		return nil, fmt.Errorf("content encoding %q is not supported; send gzip, zstd, snappy, lz4, deflate or none", encoding)
 	}
+	arrived := &grant{m: g.m, abort: g.abort}
+	defer arrived.release()
+	packed, err := arrived.read(ctx, r, declared, limit)
 	if err != nil {
-		return nil, fmt.Errorf("body is not %s: %w", encoding, err)
+		return nil, err
 	}
-	return g.read(ctx, r, 0, limit)
+	g.m, g.abort = d.memory, nil
+	return d.decode(ctx, g, encoding, packed, limit)
 }
 
 func (d *decompressor) decode(ctx context.Context, g *grant, encoding string, packed []byte, limit int) ([]byte, error) {
-	if encoding == "snappy" && !bytes.HasPrefix(packed, []byte(snappyFrame)) {
+	switch {
+	case encoding == "gzip":
+		return decodeGzip(ctx, g, packed, limit)
+	case encoding == "deflate" || encoding == "zlib": // "deflate" is the zlib format (RFC 9110, 8.4.1.2)
+		z, err := zlib.NewReader(bytes.NewReader(packed))
+		if err != nil {
+			return nil, fmt.Errorf("body is not %s: %w", encoding, err)
+		}
+		return g.read(ctx, z, 0, limit)
+	case encoding == "snappy" && !bytes.HasPrefix(packed, []byte(snappyFrame)):
 		return decodeSnappyBlock(ctx, g, packed, limit)
 	}
 	wait, cancel := context.WithTimeout(ctx, memoryWait)
@@ -103,6 +100,21 @@ func (d *decompressor) decode(ctx context.Context, g *grant, encoding string, pa
 	default:
 		return g.read(ctx, snappy.NewReader(r), 0, limit)
 	}
+}
+
+func decodeGzip(ctx context.Context, g *grant, packed []byte, limit int) ([]byte, error) {
+	z, _ := gzipReaders.Get().(*gzipReader)
+	defer gzipReaders.Put(z)
+	defer z.input.Reset(nil) // the pool must not keep the export
+	z.input.Reset(packed)
+	if err := z.Reset(&z.input); err != nil {
+		return nil, fmt.Errorf("body is not gzip: %w", err)
+	}
+	// The last four bytes have the size of the result (RFC 1952, 2.3.1), unless they are damaged, or end one of several
+	// members. Deflate cannot exceed maxRatio.
+	const maxRatio = 1032
+	size := min(int64(binary.LittleEndian.Uint32(packed[len(packed)-4:])), maxRatio*int64(len(packed)), int64(limit))
+	return g.read(ctx, z, int(size), limit)
 }
 
 func (d *decompressor) decodeZstd(ctx context.Context, g *grant, r io.Reader, limit int) (_ []byte, err error) {
@@ -127,10 +139,10 @@ func decodeSnappyBlock(ctx context.Context, g *grant, packed []byte, limit int) 
 	if size > limit {
 		return nil, tooLarge(limit)
 	}
-	if err := g.grow(ctx, g.m.fitting(size)); err != nil {
+	if err := g.grow(ctx, size, 0); err != nil {
 		return nil, err
 	}
-	return snappy.Decode(g.buf.AvailableBuffer()[:size], packed)
+	return snappy.Decode(g.buf.data[:size], packed)
 }
 
 // gRPC refuses calls in an encoding that is not registered, and compresses each response like its request.

@@ -8,7 +8,6 @@ import (
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/mem"
 	"google.golang.org/grpc/status"
 	"google.golang.org/grpc/tap"
 )
@@ -17,7 +16,6 @@ import (
 // of streams at once. gRPC does not promise these methods, so TestGRPCStillProvidesItsStream checks them.
 type messageStream interface {
 	ReadMessageHeader(header []byte) error
-	Read(n int) (mem.BufferSlice, error)
 	RecvCompress() string
 }
 
@@ -27,25 +25,22 @@ type messageReader struct {
 	rest   int
 }
 
-// maxRead bounds the data that a stream collects for one call of Read.
-const maxRead = 512 << 10
-
-// Read implements io.Reader.
+// Read implements io.Reader. It fills p, and widens the window of the stream by as much. So the sender needs one round
+// trip for each call, however large p is, and can never send more than the export has memory for.
 func (m *messageReader) Read(p []byte) (int, error) {
 	if m.rest == 0 {
 		return 0, io.EOF
 	}
-	data, err := m.stream.Read(min(len(p), m.rest, maxRead))
+	p = p[:min(len(p), m.rest)]
+	err := m.stream.ReadMessageHeader(p) // despite its name, it reads any bytes, and holds no copy of them
 	if errors.Is(err, io.EOF) {
 		err = io.ErrUnexpectedEOF
 	}
 	if err != nil {
 		return 0, err
 	}
-	defer data.Free()
-	n := data.CopyTo(p)
-	m.rest -= n
-	return n, nil
+	m.rest -= len(p)
+	return len(p), nil
 }
 
 // readMessage reads the next message of the call into the memory of g. The error is a gRPC status.
@@ -58,19 +53,20 @@ func (r *Receiver) readMessage(ctx context.Context, g *grant, e Endpoint) ([]byt
 	if err := stream.ReadMessageHeader(header[:]); err != nil {
 		return nil, status.Errorf(codes.Unavailable, "read message: %v", err)
 	}
-	size := int(binary.BigEndian.Uint32(header[1:]))
+	size, limit := int(binary.BigEndian.Uint32(header[1:])), r.cfg.limit(e)
+	if size > limit || size < 0 {
+		return nil, status.Error(codes.ResourceExhausted, r.cfg.nameLimit(e, tooLarge(limit)).Error())
+	}
 	body, encoding := &arrival{Reader: &messageReader{stream, size}}, ""
 	if header[0] != 0 {
 		encoding = stream.RecvCompress()
 	}
-	data, err := r.decompressor.read(ctx, g, encoding, body, size, r.cfg.limit(e))
+	data, err := r.decompressor.read(ctx, g, encoding, body, size, limit)
 	switch {
-	case errors.Is(err, errBusy), err != nil && body.interrupted && ctx.Err() == nil:
+	case errors.Is(err, errBusy), errors.Is(err, errSlow), err != nil && body.interrupted:
 		return nil, status.Error(codes.Unavailable, err.Error())
 	case errors.Is(err, errTooLarge):
 		return nil, status.Error(codes.ResourceExhausted, r.cfg.nameLimit(e, err).Error())
-	case ctx.Err() != nil:
-		return nil, status.Error(codes.Unavailable, "the export arrived too slowly, and other exports were waiting")
 	case err != nil:
 		return nil, status.Errorf(codes.InvalidArgument, "read message: %v", err)
 	}

@@ -19,7 +19,7 @@ import (
 // TestGRPCStillProvidesItsStream guards methods that gRPC does not promise. If an update of gRPC removes or changes
 // one, the receiver still compiles, but refuses every export over gRPC.
 func TestGRPCStillProvidesItsStream(t *testing.T) {
-	sent := wrapperspb.String(strings.Repeat("span", maxRead))
+	sent := wrapperspb.String(strings.Repeat("span", streamWindow))
 	server := grpc.NewServer(grpc.UnknownServiceHandler(func(_ any, call grpc.ServerStream) error {
 		transport := grpc.ServerTransportStreamFromContext(call.Context())
 		stream, ok := transport.(messageStream)

@@ -46,10 +46,11 @@ var traceServiceDesc = grpc.ServiceDesc{
 // exportHandler serves unary calls like streams, because gRPC reads the message of a unary call before its handler runs.
 func exportHandler(srv any, stream grpc.ServerStream) error { return srv.(traceServer).export(stream) }
 
-// The window bounds what a call can send before its export has memory.
+// The window of a stream bounds what a call can send before its export has memory; [messageReader] then widens it.
+// The window of a connection bounds no memory, only the bytes in each round trip.
 const (
 	streamWindow = 64 << 10
-	connWindow   = 8 << 20
+	connWindow   = 64 << 20
 	readBuffer   = 128 << 10
 )
 

@@ -144,13 +144,14 @@ func (r *Receiver) readBody(e *Endpoint, req *http.Request, g *grant) ([]byte, e
 			settingOf(e.Protocol, "compression_algorithms"), allowed)
 	}
 	body := &arrival{Reader: req.Body}
-	data, err := r.decompressor.read(req.Context(), g, encoding, body, 0, r.cfg.limit(*e))
+	data, err := r.decompressor.read(req.Context(), g, encoding, body, int(min(max(req.ContentLength, 0), MaxMessageLimit)),
+		r.cfg.limit(*e))
 	switch {
 	case err == nil:
 		return data, nil
 	case errors.Is(err, errTooLarge):
 		return nil, r.cfg.nameLimit(*e, err)
-	case errors.Is(err, errBusy), body.interrupted:
+	case errors.Is(err, errBusy), errors.Is(err, errSlow), body.interrupted:
 		return nil, status.Error(codes.Unavailable, err.Error())
 	}
 	return nil, status.Errorf(codes.InvalidArgument, "read body: %v", err)

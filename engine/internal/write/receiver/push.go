@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"golang.org/x/sync/semaphore"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
@@ -59,7 +60,34 @@ func (r *Receiver) pushConverted(ctx context.Context, tenantID string, otlp []by
 
 func (r *Receiver) store(ctx context.Context, tenantID string, otlp []byte) (_ Outcome, err error) {
 	defer panics.Recover(&err)
+	if len(otlp) > smallExport {
+		release, err := r.inSink.acquire(ctx, len(otlp))
+		if err != nil {
+			return Outcome{}, err
+		}
+		defer release()
+	}
 	return r.sink(ctx, tenantID, otlp)
+}
+
+// sinkLimit makes large exports wait for their turn in the sink, which would refuse those that it has no memory for.
+type sinkLimit struct {
+	size int
+	free *semaphore.Weighted
+}
+
+func newSinkLimit(size int) *sinkLimit { return &sinkLimit{size, semaphore.NewWeighted(int64(size))} }
+
+func (l *sinkLimit) acquire(ctx context.Context, size int) (release func(), _ error) {
+	weight := int64(min(size, l.size))
+	if !l.free.TryAcquire(weight) {
+		ctx, cancel := context.WithTimeout(ctx, memoryWait)
+		defer cancel()
+		if l.free.Acquire(ctx, weight) != nil {
+			return nil, status.Error(codes.Unavailable, errBusy.Error())
+		}
+	}
+	return func() { l.free.Release(weight) }, nil
 }
 
 // pushJSON passes an export in OTLP/JSON to the sink. The error is a gRPC status.

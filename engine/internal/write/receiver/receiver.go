@@ -10,6 +10,7 @@
 package receiver
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -70,9 +71,12 @@ func (e Endpoint) isUDP() bool { return e.Protocol == JaegerCompact || e.Protoco
 
 // Config configures a receiver.
 type Config struct {
-	Endpoints   []Endpoint
-	Kafka       *KafkaConfig // nil: no topic is read
-	MaxMessage  int          // largest export in bytes after decompression
+	Endpoints  []Endpoint
+	Kafka      *KafkaConfig // nil: no topic is read
+	MaxMessage int          // largest export in bytes after decompression
+	// Memory limits the bytes of the exports in each stage: arriving, decompressed, translated, and in the sink. A stage
+	// always has room for one export. 0: twice DefaultMaxMessage.
+	Memory      int
 	MultiTenant bool         // read the tenant from X-Scope-OrgID instead of using tenant.Default
 	Tokens      *auth.Tokens // nil: senders need no token
 	// Listen opens the port of a protocol over TCP. Nil: net.Listen.
@@ -93,6 +97,7 @@ type Receiver struct {
 	metrics      *metrics
 	memory       *memory // of exports as they arrived
 	translated   *memory // of exports translated to OTLP
+	inSink       *sinkLimit
 	translator   *translator.Translator
 	decompressor *decompressor
 	refusals     *refusals
@@ -127,9 +132,10 @@ func newReceiver(cfg Config, sink Sink, log *slog.Logger, reg prometheus.Registe
 	if cfg.Stopping == nil {
 		cfg.Stopping = func() bool { return false }
 	}
-	size := cfg.largest()
+	size := cmp.Or(cfg.Memory, 2*DefaultMaxMessage)
 	return &Receiver{cfg: cfg, sink: sink, log: log, metrics: newMetrics(reg), refusals: newRefusals(log, reg),
-		memory: newMemory(size), translated: newMemory(size), decompressor: newDecompressor(size), translator: translator.New()}
+		memory: &memory{limit: size}, translated: &memory{limit: size}, decompressor: newDecompressor(size),
+		inSink: newSinkLimit(size), translator: translator.New()}
 }
 
 func (r *Receiver) open() error {
