@@ -29,7 +29,9 @@ func (h healthServer) update() {
 }
 
 // Check implements healthpb.HealthServer.
-func (h healthServer) Check(ctx context.Context, r *healthpb.HealthCheckRequest) (*healthpb.HealthCheckResponse, error) {
+func (h healthServer) Check(
+	ctx context.Context, r *healthpb.HealthCheckRequest,
+) (*healthpb.HealthCheckResponse, error) {
 	h.update()
 	return h.Server.Check(ctx, r)
 }

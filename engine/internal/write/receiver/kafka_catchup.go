@@ -89,7 +89,8 @@ func (k *kafkaReader) catchUp(ctx context.Context, tenantID string) {
 	c := &catchUp{k: k, tenant: tenantID, reading: map[topicPartition]*backlog{}}
 	for c.client == nil {
 		var err error
-		if c.client, err = kgo.NewClient(k.catchUpOptions...); err != nil {
+		c.client, err = kgo.NewClient(k.catchUpOptions...)
+		if err != nil {
 			k.r.log.Error("cannot read the waiting records of a tenant; retrying", "tenant", tenantID, "error", err)
 			if clock.Sleep(ctx, commitInterval) != nil {
 				return

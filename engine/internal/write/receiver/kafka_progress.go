@@ -111,7 +111,7 @@ func (k *kafkaReader) resume(ctx context.Context, starts startOffsets) (startOff
 		if !isAssigned || json.Unmarshal([]byte(o.Metadata), &p) != nil || len(p.Behind) == 0 {
 			return
 		}
-		if p.committable() == start.EpochOffset().Offset { // otherwise somebody has reset the offset
+		if p.committable() == start.EpochOffset().Offset { // otherwise an operator has reset the offset
 			starts[o.Topic][o.Partition] = kgo.NewOffset().At(p.Next)
 			k.progress.partitions[topicPartition{o.Topic, o.Partition}] = &assignment{position: p, epoch: -1}
 			for tenantID := range p.Behind {

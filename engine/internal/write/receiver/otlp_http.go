@@ -143,9 +143,8 @@ func (r *Receiver) readBody(e *Endpoint, req *http.Request, g *grant) ([]byte, e
 		return nil, status.Errorf(codes.InvalidArgument, "content encoding %q is not one of %s: %q", encoding,
 			settingOf(e.Protocol, "compression_algorithms"), allowed)
 	}
-	body := &arrival{Reader: req.Body}
-	data, err := r.decompressor.read(req.Context(), g, encoding, body, int(min(max(req.ContentLength, 0), MaxMessageLimit)),
-		r.cfg.limit(*e))
+	body, declared := &arrival{Reader: req.Body}, int(min(max(req.ContentLength, 0), MaxMessageLimit))
+	data, err := r.decompressor.read(req.Context(), g, encoding, body, declared, r.cfg.limit(*e))
 	switch {
 	case err == nil:
 		return data, nil
