@@ -96,7 +96,14 @@ func (t tempoTopic) brokers() (cfg spanlog.Config, reachable bool) {
 	return cfg, reachable
 }
 
-// readKafkaConfig overrides settings with those in a file, if one is named.
+// tempoOnlyKeys are the keys of Tempo's ingest.kafka that tune its producers and consumers, of which ringctl has none.
+var tempoOnlyKeys = []string{
+	"consumer_group_lag_metric_update_interval", "consumer_group_offset_commit_interval", "disable_kafka_telemetry",
+	"last_produced_offset_retry_timeout", "max_consumer_lag_at_startup", "producer_compression",
+	"target_consumer_lag_at_startup",
+}
+
+// readKafkaConfig overrides settings with those in a file, if one is named. The keys may be below their headings.
 func readKafkaConfig(file string, cfg *spanlog.Config) error {
 	if file == "" {
 		return nil
@@ -113,7 +120,14 @@ func readKafkaConfig(file string, cfg *spanlog.Config) error {
 		return fmt.Errorf("%s is empty", file)
 	}
 	yamltree.Resolve(doc.Content[0])
-	if err := cmp.Or(yamltree.Decode(doc.Content[0], cfg), cfg.Validate()); err != nil {
+	root := doc.Content[0]
+	keys := cmp.Or(yamltree.Get(root, "ingest", "kafka"), yamltree.Get(root, "kafka"), root)
+	for _, key := range tempoOnlyKeys {
+		if yamltree.Get(keys, key) != nil {
+			yamltree.Remove(keys, key)
+		}
+	}
+	if err := cmp.Or(yamltree.Decode(keys, cfg), cfg.Validate()); err != nil {
 		return fmt.Errorf("%s: %w", file, err)
 	}
 	return nil
