@@ -23,8 +23,8 @@ func replicasAbsent(p *diagnosis, r Rule) {
 	}
 	if len(needed) > 0 &&
 		!slices.ContainsFunc(needed, func(a ringapi.Absence) bool { return a.Ring != ringapi.HeldByKafka }) {
-		f.Action = "Kafka has deleted these spans before they were in a block. Raise the retention of the topic, and " +
-			"accept the loss."
+		f.Action = "Kafka has deleted these spans before they were in a block. Check the retention and the copies of " +
+			"the topic, and accept the loss."
 	}
 	p.add(r, nil, f)
 }

@@ -209,6 +209,8 @@ var cases = map[string]struct {
 	"backup-old":           {"ingester-0", reportsRisk(ringapi.RiskBackup)},
 	"bucket-shared":        {"ingester-0", reportsRisk(ringapi.RiskSharedBucket)},
 	"certificate-expiring": {"ingester-0", reportsRisk(ringapi.RiskCertificate)},
+	"kafka-retention":      {"ingester-0", reportsRisk(ringapi.RiskKafkaRetention)},
+	"kafka-topic":          {"ingester-0", reportsRisk(ringapi.RiskKafkaTopic)},
 	"retention-cut-short":  {"ingester-0", reportsRisk(ringapi.RiskRetention)},
 
 	"disk-filling": {"ingester-0", func(c *cluster) { c.reportDisks(ringapi.Disk{Holds: "wal", SizeBytes: 100}) }},

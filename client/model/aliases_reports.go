@@ -75,10 +75,12 @@ const (
 
 // The values of [Risk].Kind.
 const (
-	RiskBackup       = ringapi.RiskBackup
-	RiskCertificate  = ringapi.RiskCertificate
-	RiskRetention    = ringapi.RiskRetention
-	RiskSharedBucket = ringapi.RiskSharedBucket
+	RiskBackup         = ringapi.RiskBackup
+	RiskCertificate    = ringapi.RiskCertificate
+	RiskKafkaRetention = ringapi.RiskKafkaRetention
+	RiskKafkaTopic     = ringapi.RiskKafkaTopic
+	RiskRetention      = ringapi.RiskRetention
+	RiskSharedBucket   = ringapi.RiskSharedBucket
 )
 
 // The values of [Work].

@@ -60,7 +60,9 @@ func (r *Reader) Describe(ctx context.Context, s *model.Snapshot) (*ringapi.Span
 
 func (r *Reader) describe(ctx context.Context, s *model.Snapshot) (*ringapi.SpanLog, error) {
 	usesKafka := func(p *model.Process) bool { return p.Report != nil && slices.Contains(p.Report.WritePaths, "kafka") }
-	if _, ok := s.Ring(ringapi.BuilderGroup); !ok && !slices.ContainsFunc(s.Probes().Processes, usesKafka) {
+	// The ring of the block-builders stays behind when a cluster leaves Kafka.
+	builders, ok := s.Ring(ringapi.BuilderGroup)
+	if (!ok || builders.Unused) && !slices.ContainsFunc(s.Probes().Processes, usesKafka) {
 		return r.tempoSpanLog(ctx, s)
 	}
 	errs := []error{errors.New("no block-builder or live-store is healthy")}

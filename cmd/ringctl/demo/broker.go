@@ -13,7 +13,8 @@ import (
 // retention bounds the disk that the broker needs when a demo runs for days.
 const retention = 15 * time.Minute
 
-// broker is a Kafka broker inside this process. It accepts connections from this machine only.
+// broker is a Kafka cluster inside this process, with as many brokers as a safe topic needs. It accepts connections
+// from this machine only.
 type broker struct {
 	cluster *kfake.Cluster
 	stop    chan struct{}
@@ -21,7 +22,7 @@ type broker struct {
 }
 
 func startBroker(dir string) (*broker, error) {
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.DataDir(filepath.Join(dir, "kafka")),
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(3), kfake.DataDir(filepath.Join(dir, "kafka")),
 		kfake.BrokerConfigs(map[string]string{"log.retention.ms": fmt.Sprint(retention.Milliseconds())}))
 	if err != nil {
 		return nil, fmt.Errorf("start a Kafka broker: %w", err)

@@ -12,7 +12,7 @@ import (
 	"github.com/ringctl/ringctl/internal/cluster/spanlog"
 )
 
-// Group is the default consumer group of metrics-generators, the same as Tempo's.
+// Group names the consumer group of metrics-generators in metrics, as in Tempo.
 const Group = "metrics-generator"
 
 // SpanLog reads the partitions of the span log that are assigned to this generator.

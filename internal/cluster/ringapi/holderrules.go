@@ -98,7 +98,7 @@ func HolderExtent(all ...Holder) string {
 	}
 	text := fmt.Sprintf("from %s to %s UTC", from.Format(dayAndTime), end)
 	switch first := all[0]; {
-	case first.Ring != HeldByIngesters && !slices.ContainsFunc(all, func(h Holder) bool {
+	case first.Ring != HeldByIngesters && first.Partition >= 0 && !slices.ContainsFunc(all, func(h Holder) bool {
 		return h.Ring != first.Ring || h.Partition != first.Partition
 	}):
 		return fmt.Sprintf("%s, in partition %d", text, first.Partition)

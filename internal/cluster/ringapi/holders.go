@@ -14,7 +14,7 @@ type Holder struct {
 	Ring     string `json:"ring"`
 	Instance string `json:"instance"`
 	Zone     string `json:"zone,omitempty"`
-	// Partition is the partition of a live-store.
+	// Partition is the partition of a live-store, or of deleted records. It is -1 if a whole topic is gone.
 	Partition int32 `json:"partition,omitempty"`
 	// From and To bound the timestamps of the spans.
 	From time.Time `json:"from,omitzero"`

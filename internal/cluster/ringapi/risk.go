@@ -8,8 +8,10 @@ type Risk struct {
 
 // The kinds of a [Risk]. Each is the ID of a finding of ringctl doctor.
 const (
-	RiskBackup       = "backup-old"
-	RiskCertificate  = "certificate-expiring"
-	RiskRetention    = "retention-cut-short"
-	RiskSharedBucket = "bucket-shared"
+	RiskBackup         = "backup-old"
+	RiskCertificate    = "certificate-expiring"
+	RiskKafkaRetention = "kafka-retention"
+	RiskKafkaTopic     = "kafka-topic"
+	RiskRetention      = "retention-cut-short"
+	RiskSharedBucket   = "bucket-shared"
 )

@@ -2,7 +2,7 @@ package ringapi
 
 import "time"
 
-// BuilderGroup is the consumer group of block-builders, the same as Tempo's.
+// BuilderGroup is the consumer group of block-builders. In Kafka, the groups of tempod also have a prefix.
 const BuilderGroup = "block-builder"
 
 // SpanLog describes the Kafka topic with the spans of the Kafka write path, and how far its consumers are.

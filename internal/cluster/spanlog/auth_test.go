@@ -51,7 +51,7 @@ func TestAuthentication(t *testing.T) {
 
 // prepare creates the topic and writes to it.
 func prepare(t *testing.T, cfg Config) error {
-	c, err := Open(cfg, slog.New(slog.DiscardHandler))
+	c, err := alone().Open(cfg, slog.New(slog.DiscardHandler))
 	if err != nil {
 		return err
 	}

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -15,6 +14,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"google.golang.org/protobuf/encoding/protowire"
+
+	"github.com/ringctl/ringctl/internal/support/clock"
+	"github.com/ringctl/ringctl/internal/support/slowlock"
 )
 
 // Client writes to a topic and manages its offsets. Safe for concurrent use.
@@ -29,13 +31,24 @@ type Client struct {
 	retiring  sync.WaitGroup // producers that finish their records
 	recreated atomic.Int64   // how often the topic was replaced by a new one
 
-	mu        sync.Mutex   // held while the producer is replaced
-	topicID   kadm.TopicID // zero until the topic was seen
-	described int          // max.message.bytes of the topic as last read; 0: unknown
-	warned    sync.Once    // about a topic without replication
+	topic atomic.Pointer[topicState]
+
+	mu        sync.Mutex // held while the producer is replaced
+	described int        // max.message.bytes of the topic as last read; 0: unknown
+
+	in          *Installation // nil in a client that only describes the topic of Tempo
+	groupPrefix string
+	admitted    atomic.Pointer[admission] // nil until the topic was seen
+	audit       auditState
+	isClosed    atomic.Bool // see IsDraining
+
+	admitting slowlock.Mutex // guards the fields below
+	stranger  string         // the owner for whom this process has refused the topic
+	hasBegun  *ledger        // see begin
 }
 
-// Open connects to Kafka when it is needed first. Call Close at the end.
+// Open returns a client that belongs to no installation, and can only [Client.Describe] a topic. It connects to Kafka
+// when it is needed first. Call Close at the end.
 func Open(cfg Config, log *slog.Logger) (*Client, error) {
 	options, err := cfg.ClientOptions()
 	if err != nil {
@@ -61,10 +74,6 @@ func (c *Client) Close() error {
 	return nil
 }
 
-// replicas is the number of replicas of a new topic, if there are so many brokers. Two of three must have a record before it is
-// acknowledged.
-const replicas = 3
-
 // ErrNoTopic reports that the topic does not exist and was not created.
 var ErrNoTopic = errors.New("the topic is missing")
 
@@ -79,62 +88,63 @@ func (c *Client) Prepare(ctx context.Context) error {
 	if err := c.PrepareTopic(ctx); err != nil {
 		return err
 	}
-	return c.awaitCoordinator(ctx)
+	_, err := c.awaitCommits(ctx, c.groupPrefix+BuilderGroup)
+	return err
 }
 
-// PrepareTopic creates the topic if it does not exist, and adopts its limit of size. It changes nothing else on the
-// brokers. Calling it again notices a topic that was changed or lost.
+// PrepareTopic creates the topic if it does not exist, adopts its settings, and decides whether this process may use
+// it. Calling it again notices a topic that was changed or lost.
 func (c *Client) PrepareTopic(ctx context.Context) error {
+	c.watchClosing(ctx)
 	cluster, err := c.admin.Metadata(ctx, c.cfg.Topic)
 	if err != nil {
 		return fmt.Errorf("kafka: %w", err)
 	}
 	topic := cluster.Topics[c.cfg.Topic]
-	if topic.Err == nil && len(topic.Partitions) > 0 {
-		if copies := topic.Partitions.NumReplicas(); copies < 2 && len(cluster.Brokers) > 1 {
-			c.warned.Do(func() {
-				c.log.Warn("each partition of the Kafka topic is on one broker only: losing that broker loses acknowledged spans", "topic", c.cfg.Topic)
-			})
-		}
-		return c.adopt(ctx, topic.ID)
+	isMissing := topic.Err != nil || len(topic.Partitions) == 0
+	if isMissing && !c.cfg.CreateTopic {
+		return fmt.Errorf("kafka: topic %s: %w: %w; create it or set ingest.kafka.auto_create_topic_enabled",
+			c.cfg.Topic, ErrNoTopic, topic.Err)
 	}
-	if !c.cfg.CreateTopic {
-		return fmt.Errorf("kafka: topic %s: %w: %w; create it or set ingest.kafka.auto_create_topic_enabled", c.cfg.Topic, ErrNoTopic, topic.Err)
-	}
-	copies := min(replicas, len(cluster.Brokers))
-	settings := map[string]*string{"max.message.bytes": kadm.StringPtr(strconv.Itoa(c.cfg.MaxRecordBytes + 1<<16)), "min.insync.replicas": kadm.StringPtr(strconv.Itoa(max(1, copies-1)))}
-	created, err := c.admin.CreateTopic(ctx, c.cfg.Partitions, int16(copies), settings, c.cfg.Topic)
-	if err != nil && !errors.Is(err, kerr.TopicAlreadyExists) {
-		return fmt.Errorf("kafka: %w: create topic %s: %w", ErrNoTopic, c.cfg.Topic, err)
-	}
-	return c.adopt(ctx, created.ID)
-}
-
-// awaitCoordinator waits until offsets can be read. A new Kafka cluster creates its topic for them at the first attempt.
-func (c *Client) awaitCoordinator(ctx context.Context) error {
-	for {
-		_, err := c.progress(ctx, BuilderGroup)
-		if !errors.Is(err, kerr.CoordinatorNotAvailable) && !errors.Is(err, kerr.NotCoordinator) && !errors.Is(err, kerr.CoordinatorLoadInProgress) {
+	if isMissing {
+		if err := c.createTopic(ctx, len(cluster.Brokers)); err != nil {
 			return err
 		}
-		select {
-		case <-ctx.Done():
-			return err
-		case <-time.After(200 * time.Millisecond):
-		}
 	}
+	a, err := c.admit(ctx, true)
+	for try := 0; isMissing && errors.Is(err, kerr.UnknownTopicOrPartition) && try < 50; try++ {
+		_ = clock.Sleep(ctx, 100*time.Millisecond) // brokers learn of a new topic one after the other
+		a, err = c.admit(ctx, true)
+	}
+	if err != nil {
+		return err
+	}
+	if c.in.IsWriter {
+		return cmp.Or(a.refusal, c.topic.Load().unwritable())
+	}
+	return a.refusal
 }
 
-// CheckLeaders returns an error unless a broker responds, and each of some partitions has a leader.
+// CheckLeaders returns an error unless the topic takes writes: each of some partitions has a leader, and enough
+// in-sync replicas.
 func (c *Client) CheckLeaders(ctx context.Context, partitions []int32) error {
+	if err := c.checkWritable(ctx); err != nil {
+		return err
+	}
+	least := c.topic.Load().settings.number("min.insync.replicas")
 	cluster, err := c.admin.Metadata(ctx, c.cfg.Topic)
 	topic := cluster.Topics[c.cfg.Topic]
 	if err = cmp.Or(err, topic.Err); err != nil {
 		return fmt.Errorf("kafka: topic %s: %w", c.cfg.Topic, err)
 	}
 	for _, id := range partitions {
-		if p, ok := topic.Partitions[id]; !ok || p.Leader < 0 {
+		p, ok := topic.Partitions[id]
+		if !ok || p.Leader < 0 {
 			return fmt.Errorf("kafka: partition %d of topic %s is missing, or has no leader", id, c.cfg.Topic)
+		}
+		if len(p.ISR) < min(least, len(p.Replicas)) {
+			return fmt.Errorf("kafka: partition %d of topic %s has %d of the %d in-sync replicas that a write needs",
+				id, c.cfg.Topic, len(p.ISR), least)
 		}
 	}
 	return nil
@@ -160,28 +170,10 @@ var closing = protowire.AppendVarint(protowire.AppendTag(nil, 5, protowire.Varin
 
 // CloseSection ends the current section of a partition, so that its spans get into a block although no others follow.
 func (c *Client) CloseSection(ctx context.Context, partition int32, tenantID string) error {
-	return c.Write(ctx, tenantID, []Record{{Partition: partition, Value: closing}})
-}
-
-// PartitionStatus describes one partition of the topic.
-type PartitionStatus struct {
-	Begin, End int64    // offsets of the oldest record and behind the newest one
-	Built      Progress // of the block-builders
-}
-
-// Next returns the offset of the first record that is not in a block.
-func (s PartitionStatus) Next() int64 {
-	next, _ := s.Built.Next()
-	return max(next, s.Begin)
-}
-
-// Lost returns the number of records that Kafka deleted before they were in a block.
-func (s PartitionStatus) Lost() int64 {
-	next, ok := s.Built.Next()
-	if !ok {
-		return 0
+	if _, _, err := c.currentLedger(ctx); err != nil {
+		return err
 	}
-	return max(0, s.Begin-next)
+	return c.write(ctx, tenantID, []Record{{Partition: partition, Value: closing}})
 }
 
 // End returns the offset behind the last record of a partition.
@@ -206,27 +198,4 @@ func unlessPartial(err error) error {
 		return nil
 	}
 	return err
-}
-
-// Status returns all partitions of the topic that can be reached.
-func (c *Client) Status(ctx context.Context) (map[int32]PartitionStatus, error) {
-	begin, err := c.admin.ListStartOffsets(ctx, c.cfg.Topic)
-	if err = unlessPartial(err); err != nil {
-		return nil, fmt.Errorf("kafka: %w", err)
-	}
-	end, err := c.admin.ListEndOffsets(ctx, c.cfg.Topic)
-	if err = unlessPartial(err); err != nil {
-		return nil, fmt.Errorf("kafka: %w", err)
-	}
-	built, err := c.progress(ctx, BuilderGroup)
-	if err != nil {
-		return nil, err
-	}
-	out := map[int32]PartitionStatus{}
-	for partition, e := range end[c.cfg.Topic] {
-		if b, ok := begin.Lookup(c.cfg.Topic, partition); ok && b.Err == nil && e.Err == nil {
-			out[partition] = PartitionStatus{Begin: b.Offset, End: e.Offset, Built: built[partition]}
-		}
-	}
-	return out, nil
 }

@@ -1,9 +1,11 @@
 package spanlog
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net"
+	"slices"
 	"strings"
 	"time"
 
@@ -59,8 +61,14 @@ type Config struct {
 	TLSMinVersion   string `yaml:"tls_min_version"`          // VersionTLS12 (default) or VersionTLS13
 	TLSCipherSuites string `yaml:"tls_cipher_suites"`        // comma-separated names; empty: those of Go
 
-	// ConsumerGroup is the group of the metrics-generators. Empty: metrics-generator. Other readers need none.
+	// ConsumerGroupPrefix begins the names of this cluster's consumer groups. Empty: tempod.TOPIC.
+	ConsumerGroupPrefix string `yaml:"consumer_group_prefix"`
+	// ConsumerGroup is the whole name of the group of the metrics-generators. Empty: the prefix and metrics-generator.
 	ConsumerGroup string `yaml:"consumer_group"`
+	// ForeignTopic says what to do if the topic belongs to Tempo or to another cluster: refuse, share or take_over.
+	ForeignTopic string `yaml:"foreign_topic"`
+	// AbandonTopic names a topic that this cluster has used before. Its spans that are in no block are marked as lost.
+	AbandonTopic string `yaml:"abandon_topic"`
 
 	// SectionDuration is the time range of a block, the same in all processes of a cluster.
 	SectionDuration time.Duration `yaml:"section_duration"`
@@ -73,10 +81,29 @@ type Config struct {
 	MaxBufferedBytes int   `yaml:"producer_max_buffered_bytes"`
 }
 
+// The values of [Config].ForeignTopic. The empty value refuses too.
+const (
+	foreignRefuse   = "refuse"
+	foreignShare    = "share"
+	foreignTakeOver = "take_over"
+)
+
+// defaultGroupPrefix keeps the groups of clusters apart, because a topic belongs to one cluster.
+func defaultGroupPrefix(topic string) string { return "tempod." + topic + "." }
+
+func (c *Config) groupPrefix() string {
+	return cmp.Or(c.ConsumerGroupPrefix, defaultGroupPrefix(c.Topic))
+}
+
+// GeneratorGroup returns the whole name of the consumer group of the metrics-generators.
+func (c *Config) GeneratorGroup() string {
+	return cmp.Or(c.ConsumerGroup, c.groupPrefix()+"metrics-generator")
+}
+
 // DefaultConfig returns Tempo's defaults where they apply.
 func DefaultConfig() Config {
 	return Config{Topic: "tempo-traces", ClientID: "tempod", DialTimeout: 2 * time.Second, WriteTimeout: 10 * time.Second, Compression: "snappy",
-		SectionDuration: 30 * time.Second, CrowdedDuration: 10 * time.Minute,
+		SectionDuration: 30 * time.Second, CrowdedDuration: 10 * time.Minute, ForeignTopic: foreignRefuse,
 		CreateTopic: true, Partitions: 100, MaxRecordBytes: 15_983_616, MaxBufferedBytes: 256 << 20}
 }
 
@@ -93,6 +120,17 @@ func (c *Config) Validate() error {
 	}
 	if c.Topic == "" {
 		errs = append(errs, errors.New("ingest.kafka.topic: must not be empty"))
+	}
+	if !slices.Contains([]string{"", foreignRefuse, foreignShare, foreignTakeOver}, c.ForeignTopic) {
+		errs = append(errs, fmt.Errorf("ingest.kafka.foreign_topic: %q is not one of refuse, share, take_over",
+			c.ForeignTopic))
+	}
+	if c.ForeignTopic == foreignShare && c.groupPrefix() == defaultGroupPrefix(c.Topic) {
+		errs = append(errs, errors.New("ingest.kafka.consumer_group_prefix: a cluster that shares a topic needs a prefix "+
+			"of its own, such as \"staging.\""))
+	}
+	if c.AbandonTopic != "" && c.AbandonTopic == c.Topic {
+		errs = append(errs, fmt.Errorf("ingest.kafka.abandon_topic: %s is the topic in use", c.Topic))
 	}
 	if c.SectionDuration <= 0 {
 		errs = append(errs, fmt.Errorf("ingest.kafka.section_duration: %s is not positive", c.SectionDuration))

@@ -58,7 +58,7 @@ func (c *Client) Describe(ctx context.Context, consumers func(partition int32) [
 		for i := range p.Consumers {
 			consumer := &p.Consumers[i]
 			if groups[consumer.Group] == nil {
-				groups[consumer.Group], err = c.progress(ctx, consumer.Group)
+				groups[consumer.Group], err = c.positions(ctx, consumer.Group, consumer.Group == group)
 				if IsDenied(err) && consumer.Group != BuilderGroup { // the permission for these groups is optional
 					consumer.LagUnknown = true
 					continue
@@ -68,7 +68,10 @@ func (c *Client) Describe(ctx context.Context, consumers func(partition int32) [
 				}
 			}
 			progress := groups[consumer.Group][id]
-			consumer.Offset, consumer.Committed = progress.Position(b.Offset)
+			consumer.Offset, consumer.Committed = progress.Next(), progress.Committed()
+			if progress.TopicID == "" { // only blocks can make up for deleted records
+				consumer.Offset = max(consumer.Offset, b.Offset)
+			}
 			consumer.Lag = max(0, e.Offset-consumer.Offset)
 			for _, age := range ages {
 				unread := consumer.Lag > 0 && consumer.Offset < since.first(c.cfg.Topic, id, age, e.Offset)
@@ -81,6 +84,29 @@ func (c *Client) Describe(ctx context.Context, consumers func(partition int32) [
 	}
 	slices.Sort(out.Unavailable)
 	slices.SortFunc(out.Partitions, func(a, b ringapi.LogPartition) int { return int(a.ID - b.ID) })
+	return out, nil
+}
+
+// positions returns how far a group is in each partition. isWhole says that its name needs no prefix.
+func (c *Client) positions(ctx context.Context, group string, isWhole bool) (map[int32]Progress, error) {
+	out := map[int32]Progress{}
+	if group == BuilderGroup && c.in != nil {
+		all, err := c.Status(ctx)
+		for id, s := range all {
+			out[id] = s.Built
+		}
+		return out, err
+	}
+	if !isWhole {
+		group = c.groupPrefix + group
+	}
+	all, err := c.commits(ctx, group)
+	if err != nil {
+		return nil, err
+	}
+	for id, committed := range all {
+		out[id], _ = committed.position()
+	}
 	return out, nil
 }
 

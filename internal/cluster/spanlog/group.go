@@ -62,6 +62,10 @@ func (c *Client) Join(cfg GroupConfig) (*Group, error) {
 	return g, nil
 }
 
+func (g *Group) isActive() bool {
+	return g.client.isAdmitted() && (g.cfg.Active == nil || g.cfg.Active())
+}
+
 func (g *Group) since() kgo.Offset { return kgo.NewOffset().AfterMilli(g.cfg.Since.UnixMilli()) }
 
 // startOffsets chooses where to read partitions without a committed offset. The client would skip the records that arrive in a
@@ -96,7 +100,7 @@ type balancer struct {
 
 // JoinGroupMetadata implements [kgo.GroupBalancer]. A member that is not active asks for no topic.
 func (b balancer) JoinGroupMetadata(topics []string, current map[string][]int32, generation int32) []byte {
-	active := b.g.cfg.Active == nil || b.g.cfg.Active()
+	active := b.g.isActive()
 	b.g.active.Store(active)
 	if !active {
 		topics = nil
@@ -154,7 +158,7 @@ func (g *Group) Poll(ctx context.Context) ([]Entry, error) {
 		g.kafka.PurgeTopicsFromClient(g.client.cfg.Topic)
 		g.kafka.AddConsumeTopics(g.client.cfg.Topic)
 	}
-	if active := g.cfg.Active == nil || g.cfg.Active(); active != g.active.Load() {
+	if active := g.isActive(); active != g.active.Load() {
 		g.kafka.ForceRebalance()
 	}
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
@@ -203,12 +207,12 @@ func (g *Group) commit(ctx context.Context, kafka *kgo.Client, offsets map[int32
 	return nil
 }
 
-// addTimes adds the time of a commit in the form of [Progress].
+// addTimes adds the time of a commit as a list of one [Boundary].
 func addTimes(r *kmsg.OffsetCommitRequest, now time.Time) error {
 	for i := range r.Topics {
 		for k := range r.Topics[i].Partitions {
 			p := &r.Topics[i].Partitions[k]
-			metadata, err := json.Marshal(Progress{{p.Offset, now.Unix()}})
+			metadata, err := json.Marshal([]Boundary{{p.Offset, now.Unix()}})
 			if err != nil {
 				return err
 			}

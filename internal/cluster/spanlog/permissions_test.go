@@ -25,7 +25,7 @@ func TestAGroupWithoutPermissionHidesOnlyItsOwnLag(t *testing.T) {
 		group := request.Groups[0].Group
 		response.Version = request.Version
 		response.Groups = []kmsg.OffsetFetchResponseGroup{{Group: group, ErrorCode: kerr.GroupAuthorizationFailed.Code}}
-		return response, nil, group != BuilderGroup
+		return response, nil, !strings.HasSuffix(group, BuilderGroup)
 	})
 	c := open(t, strings.Join(fake.ListenAddrs(), ","))
 	write(t, c, 0, "a", "one")

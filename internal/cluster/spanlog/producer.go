@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -28,6 +27,25 @@ var ErrTooLarge = errors.New("kafka: records are larger than the topic allows")
 
 // Write returns when Kafka has replicated all records. After an error some of them may be written, or still be written later.
 func (c *Client) Write(ctx context.Context, tenantID string, records []Record) error {
+	if err := c.checkWritable(ctx); err != nil {
+		return err
+	}
+	return c.write(ctx, tenantID, records)
+}
+
+// checkWritable returns an error if spans must not go to the topic. It sends requests only until the topic was seen.
+func (c *Client) checkWritable(ctx context.Context) error {
+	if c.admitted.Load() == nil {
+		ctx, cancel := context.WithTimeout(ctx, c.cfg.WriteTimeout)
+		defer cancel()
+		if _, err := c.admit(ctx, false); err != nil {
+			return err
+		}
+	}
+	return cmp.Or(c.refusal(), c.topic.Load().unwritable())
+}
+
+func (c *Client) write(ctx context.Context, tenantID string, records []Record) error {
 	ctx, cancel := context.WithTimeout(ctx, c.cfg.WriteTimeout)
 	defer cancel()
 	done := make(chan error, len(records)) // the client cannot always take a record back when ctx ends
@@ -106,19 +124,24 @@ func (c *Client) replaceProducer(topicLimit int) error {
 	return nil
 }
 
-// adopt follows a topic that has changed its limit or was created again. The zero ID is unknown.
-func (c *Client) adopt(ctx context.Context, id kadm.TopicID) error {
-	limit := c.describeLimit(ctx)
+// adopt follows a topic that has changed its settings or was created again.
+func (c *Client) adopt(ctx context.Context, topic kadm.TopicDetail) error {
+	now := &topicState{topic, c.describeSettings(ctx)}
+	limit := now.settings.number("max.message.bytes")
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	id = cmp.Or(id, c.topicID)
-	recreated := c.topicID != kadm.TopicID{} && id != c.topicID
+	before := c.topic.Load()
+	recreated := before != nil && before.ID != topic.ID
+	if len(now.settings) == 0 && before != nil && !recreated { // a failed request must not end a refusal
+		now.settings = before.settings
+	}
+	c.topic.Store(now)
 	changed := limit != 0 && limit != c.described && min(limit, c.cfg.MaxRecordBytes) != c.producer.Load().limit
-	c.topicID, c.described = id, cmp.Or(limit, c.described)
+	c.described = cmp.Or(limit, c.described)
 	switch {
 	case recreated:
 		c.recreated.Add(1)
-		c.log.Error("the Kafka topic was lost and created again; its spans that were not in blocks are lost", "topic", c.cfg.Topic)
+		c.log.Error("the Kafka topic was lost and created again", "topic", c.cfg.Topic)
 	case changed:
 		c.log.Info(
 			"adjusted the record size limit to the Kafka topic's max.message.bytes", "topic", c.cfg.Topic, "bytes", limit)
@@ -126,19 +149,6 @@ func (c *Client) adopt(ctx context.Context, id kadm.TopicID) error {
 		return nil
 	}
 	return c.replaceProducer(cmp.Or(limit, c.cfg.MaxRecordBytes))
-}
-
-// describeLimit returns max.message.bytes of the topic, 0 if the brokers do not tell: it takes a permission of its own.
-func (c *Client) describeLimit(ctx context.Context) int {
-	topics, _ := c.admin.DescribeTopicConfigs(ctx, c.cfg.Topic) // empty after an error
-	for _, topic := range topics {
-		for _, setting := range topic.Configs {
-			if n, err := strconv.Atoi(setting.MaybeValue()); err == nil && setting.Key == "max.message.bytes" {
-				return n
-			}
-		}
-	}
-	return 0
 }
 
 // lowerLimit replaces a producer whose batch a broker has refused. If the topic names no lower limit, it tries
@@ -149,7 +159,7 @@ func (c *Client) lowerLimit(ctx context.Context, refused *producer) error {
 	if c.producer.Load() != refused {
 		return nil
 	}
-	limit := c.describeLimit(ctx)
+	limit := c.describeSettings(ctx).number("max.message.bytes")
 	c.described = limit
 	switch {
 	case limit > 0 && limit < refused.limit:

@@ -2,6 +2,7 @@ package spanlog
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,8 +19,10 @@ type Entry struct {
 	Tenant  string
 	Value   []byte // see Decode
 	Closes  bool   // the section ends with this record, which has no spans
-	Missing int64  // records before this one that Kafka no longer has
-	Behind  int64  // records that follow in the partition; only a Group knows
+	// Missing is the number of records before this one that Kafka no longer has. It is negative if Kafka has lost the
+	// end of the log, and uses its offsets again. Unless it is 0, the section before has ended early.
+	Missing int64
+	Behind  int64 // records that follow in the partition; only a Group knows
 }
 
 // fetchBytes bounds what one request fetches of a partition, before decompression. A reader that is behind holds two
@@ -36,10 +39,17 @@ type Reader struct {
 	closed    bool // the section has ended
 	pending   []*kgo.Record
 	recreated int64 // of the client when the reader began
+	// truncations is that of the partition's progress when the reader began.
+	truncations int
 }
 
-// Read returns a reader that starts at the first record of a section. Close it at the end.
+// Read returns a reader that starts at the first record of a section, which [Client.Status] has shown. Close it at the
+// end.
 func (c *Client) Read(partition int32, from int64) (*Reader, error) {
+	a := c.admitted.Load()
+	if a == nil || a.refusal != nil {
+		return nil, cmp.Or(c.refusal(), ErrNoTopic)
+	}
 	kafka, err := kgo.NewClient(append(c.options[:len(c.options):len(c.options)],
 		kgo.ConsumePartitions(map[string]map[int32]kgo.Offset{c.cfg.Topic: {partition: kgo.NewOffset().At(from)}}),
 		kgo.FetchMaxPartitionBytes(fetchBytes), kgo.FetchMaxWait(time.Second),
@@ -47,7 +57,8 @@ func (c *Client) Read(partition int32, from int64) (*Reader, error) {
 	if err != nil {
 		return nil, fmt.Errorf("kafka: read partition %d: %w", partition, err)
 	}
-	return &Reader{client: c, kafka: kafka, partition: partition, next: from, recreated: c.recreated.Load()}, nil
+	return &Reader{client: c, kafka: kafka, partition: partition, next: from, recreated: c.recreated.Load(),
+		truncations: a.ledger.entry(partition).known.Truncations}, nil
 }
 
 // Close ends the connections of the reader.
@@ -72,6 +83,9 @@ func (r *Reader) Next(ctx context.Context) (Entry, error) {
 		if r.recreated != r.client.recreated.Load() {
 			return Entry{}, ErrNewTopic
 		}
+		if err := r.client.refusal(); err != nil {
+			return Entry{}, err
+		}
 		r.pending = fetches.Records() // a later call returns them if ctx has ended
 		if err := ctx.Err(); err != nil {
 			return Entry{}, err
@@ -82,16 +96,17 @@ func (r *Reader) Next(ctx context.Context) (Entry, error) {
 	}
 	record := r.pending[0]
 	r.pending = r.pending[1:]
-	missing := max(0, record.Offset-r.next)
-	if record.Offset != r.next {
+	missing := record.Offset - r.next
+	if missing != 0 {
 		r.client.log.Error("Kafka no longer has the records between these offsets; retention is too short or the log was truncated",
 			"partition", r.partition, "expected", r.next, "found", record.Offset)
 	}
 	r.next = record.Offset + 1
 	closes := bytes.Equal(record.Value, closing)
 	tenantID, size := string(record.Key), len(record.Value)+1
-	if r.section.bytes == 0 || r.closed || !closes && r.section.endsBefore(record.Timestamp, size) {
+	if r.section.bytes == 0 || r.closed || missing != 0 || (!closes && r.section.endsBefore(record.Timestamp, size)) {
 		r.section = newSection(&r.client.cfg, r.partition, record.Offset, record.Timestamp)
+		r.section.truncations = r.truncations
 	}
 	r.section.add(tenantID, size)
 	r.closed = closes

@@ -3,6 +3,9 @@ package spanlog
 import (
 	"crypto/sha256"
 	"encoding/binary"
+	"fmt"
+	"math"
+	"math/rand/v2"
 	"sync/atomic"
 	"time"
 
@@ -21,6 +24,8 @@ type Section struct {
 	length    time.Duration
 	bytes     int
 	crowd     *crowd // nil if its length does not depend on its tenants
+	// truncations tells sections apart that have the same offsets, see [Progress].
+	truncations int
 }
 
 // maxTenants is the number of tenants above which a section is crowded. Each of them gets a block, which is four
@@ -85,12 +90,29 @@ func (s *Section) elapsed(t time.Time) time.Duration { return t.Sub(s.Began).Abs
 //
 // A crowded section has other IDs, because a process with another setting ends it elsewhere.
 // With equal IDs, a live-store would leave out spans that the block does not have.
-func (s Section) BlockID(tenantID string) string {
+func (s Section) BlockID(tenantID string) string { return s.blockID(tenantID, "") }
+
+// PartID returns the ID of a block with only the records from one offset to the one before another. Such a block must
+// not replace, or hide, a block with the whole section.
+func (s Section) PartID(tenantID string, from, to int64) string {
+	return s.blockID(tenantID, fmt.Sprintf("part %d %d", from, to))
+}
+
+// Distinct returns the section with block IDs that no other reader has.
+func (s Section) Distinct() Section {
+	s.truncations = -1 - rand.IntN(math.MaxInt32)
+	return s
+}
+
+func (s Section) blockID(tenantID, variant string) string {
+	if s.truncations != 0 {
+		variant += fmt.Sprint(" truncations ", s.truncations)
+	}
 	name := binary.BigEndian.AppendUint32(append([]byte("ringctl span log\x00"), tenantID...), uint32(s.Partition))
 	if s.isCrowded() {
 		name = binary.BigEndian.AppendUint64(name, uint64(s.crowd.length))
 	}
-	sum := sha256.Sum256(binary.BigEndian.AppendUint64(name, uint64(s.Start)))
+	sum := sha256.Sum256(append(binary.BigEndian.AppendUint64(name, uint64(s.Start)), variant...))
 	var id uuid.UUID
 	copy(id[6:], sum[:])
 	var millis [8]byte

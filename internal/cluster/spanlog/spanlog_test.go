@@ -15,6 +15,7 @@ import (
 
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 	"github.com/ringctl/ringctl/internal/spans/trace"
+	"github.com/ringctl/ringctl/internal/testing/logbucket"
 )
 
 // broker returns the address of a real Kafka cluster if RINGCTL_TEST_KAFKA names one, else that of a fake one.
@@ -31,6 +32,14 @@ func broker(t *testing.T) string {
 	return strings.Join(c.ListenAddrs(), ",")
 }
 
+// alone returns a new installation that uses Kafka.
+func alone() Installation {
+	return Installation{
+		Bucket: logbucket.New(), InUse: func() bool { return true }, IsWriter: true,
+		NoteLoss: func(context.Context, Loss) error { return nil },
+	}
+}
+
 // open returns a client for a new topic with four partitions.
 func open(t *testing.T, address string) *Client {
 	t.Helper()
@@ -39,7 +48,7 @@ func open(t *testing.T, address string) *Client {
 	if err := cfg.Validate(); err != nil {
 		t.Fatal(err)
 	}
-	c, err := Open(cfg, slog.New(slog.DiscardHandler))
+	c, err := alone().Open(cfg, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -103,10 +112,10 @@ func TestProgress(t *testing.T) {
 		}
 		return s
 	}
-	if s := status(); len(s) != 4 || s[3].Built != nil || s[3].Next() != 0 {
+	if s := status(); len(s) != 4 || !s[3].Built.Committed().IsZero() || s[3].Next() != 0 {
 		t.Fatalf("before the first commit: %+v", s)
 	}
-	var p Progress
+	p := status()[3].Built
 	began := time.Unix(1_800_000_000, 0)
 	for i := range int64(100) {
 		var err error
@@ -115,16 +124,16 @@ func TestProgress(t *testing.T) {
 		}
 	}
 	got := status()[3].Built
-	if next, ok := got.Next(); !ok || next != 990 {
-		t.Errorf("next %d, %t; want 990", next, ok)
+	if next := got.Next(); next != 990 {
+		t.Errorf("next %d; want 990", next)
 	}
-	if at, ok := got.Before(began.Add(95*time.Minute + time.Second)); !ok || at != 950 {
-		t.Errorf("boundary at minute 95: %d, %t; want 950", at, ok)
+	if at := got.Before(began.Add(95*time.Minute + time.Second)); at != 950 {
+		t.Errorf("boundary at minute 95: %d; want 950", at)
 	}
-	if at, _ := got.Before(began); at != got[0].Offset || len(got) != maxBoundaries {
-		t.Errorf("oldest boundary %d of %d, want %d of %d", at, len(got), got[0].Offset, maxBoundaries)
+	if at, all := got.Before(began), got.Boundaries; at != all[0].Offset || len(all) != maxBoundaries {
+		t.Errorf("oldest boundary %d of %d, want %d of %d", at, len(all), all[0].Offset, maxBoundaries)
 	}
-	if other := status()[1].Built; other != nil {
+	if other := status()[1].Next(); other != 0 {
 		t.Errorf("partition 1: %v; want nothing", other)
 	}
 }

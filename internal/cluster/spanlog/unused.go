@@ -22,6 +22,8 @@ func (c *Client) NothingToRead(ctx context.Context, partition int32, builtBefore
 	}
 	all, err := c.Status(ctx)
 	s, ok := all[partition]
-	hasAll := func(b Boundary) bool { return b.Offset == s.End && b.Unix > 0 && b.Unix <= builtBefore.Unix() }
-	return err == nil && ok && (s.Begin == s.End || slices.ContainsFunc(s.Built, hasAll))
+	hasAll := func(b Boundary) bool {
+		return b.Offset == s.End && (b.Unix > 0 || s.Begin == s.End) && b.Unix <= builtBefore.Unix()
+	}
+	return err == nil && ok && (s.End == 0 || slices.ContainsFunc(s.Built.Boundaries, hasAll))
 }

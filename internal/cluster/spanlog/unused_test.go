@@ -17,9 +17,7 @@ func TestNothingToReadNeedsEvidence(t *testing.T) {
 	expect("an empty partition", 1, built, true)
 	write(t, c, 1, "a", "one")
 	expect("a record that is in no block", 1, built, false)
-	if _, err := c.Commit(t.Context(), 1, nil, 1, built); err != nil {
-		t.Fatal(err)
-	}
+	build(t, c, 1, 1, built)
 	expect("a record in a block that queriers may not know", 1, built.Add(-time.Second), false)
 	expect("a record in an older block", 1, built, true)
 	write(t, c, 1, "a", "two")
@@ -27,7 +25,7 @@ func TestNothingToReadNeedsEvidence(t *testing.T) {
 
 	cfg := c.cfg
 	cfg.Topic += "-missing"
-	other, err := Open(cfg, c.log)
+	other, err := alone().Open(cfg, c.log)
 	if err != nil {
 		t.Fatal(err)
 	}

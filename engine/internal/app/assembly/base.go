@@ -11,7 +11,6 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/admin/overridesapi"
 	"github.com/ringctl/ringctl/engine/internal/app/buckets"
 	"github.com/ringctl/ringctl/engine/internal/app/config"
-	"github.com/ringctl/ringctl/engine/internal/app/kafka"
 	"github.com/ringctl/ringctl/engine/internal/app/limits"
 	"github.com/ringctl/ringctl/engine/internal/app/ports"
 	"github.com/ringctl/ringctl/engine/internal/app/preflight"
@@ -85,10 +84,4 @@ func (e *Engine) openOverridesAPI(ctx context.Context) (err error) {
 		}, store))
 	}
 	return nil
-}
-
-// openSpanLog connects to Kafka, if a write path uses it.
-func (e *Engine) openSpanLog() (err error) {
-	e.spans, err = kafka.Open(e.cfg, e.life)
-	return err
 }

@@ -90,20 +90,26 @@ func (e *Engine) closeIdle(ctx context.Context) error {
 	}
 }
 
-// openRegister follows the records of the replicas' disks. A process that is no part of a cluster needs none,
-// because no other disk can return to it. It has a register only for what Kafka may delete.
-func (e *Engine) openRegister() error {
+// needsRegister reports whether the process follows the records of the replicas' disks. A process that is no part of a
+// cluster need not, because no other disk can return to it. It has a register only for what Kafka may delete.
+func (e *Engine) needsRegister() bool {
 	c := e.cfg
 	needs := []string{config.TargetIngester, config.TargetLiveStore, config.TargetBuilder, config.TargetQuerier,
 		config.TargetFrontend, config.TargetDistributor}
-	if (!c.Clustered() && !c.UsesKafka()) || !slices.ContainsFunc(needs, c.Has) {
+	return (c.Clustered() || c.UsesKafka() || c.Ingest.Kafka.AbandonTopic != "") && slices.ContainsFunc(needs, c.Has)
+}
+
+// openRegister follows the records of the replicas' disks.
+func (e *Engine) openRegister() error {
+	c := e.cfg
+	if !e.needsRegister() {
 		return nil
 	}
 	rc := register.Config{
 		Bucket: e.storage.Bucket, File: filepath.Join(c.Storage.Trace.WAL.Path, "replicas.json"), View: e.rings.ReplicaView,
 		Visible: horizon.VisibleAfter(e.cfg),
 	}
-	if c.Has(config.TargetQuerier) {
+	if c.Has(config.TargetQuerier) || (c.Has(config.TargetFrontend) && c.UsesKafka()) { // no ring shows what Kafka loses
 		rc.Poll = c.Storage.Trace.Poll
 	}
 	if e.spans != nil {
@@ -118,8 +124,8 @@ func (e *Engine) openRegister() error {
 func (e *Engine) builtAt(ctx context.Context, partition int32) time.Time {
 	all, _ := e.spans.Status(ctx) // the register asks again
 	s, ok := all[partition]
-	if !ok || s.Next() < s.End || len(s.Built) == 0 {
+	if !ok || s.Next() < s.End || s.End == 0 {
 		return time.Time{}
 	}
-	return time.Unix(s.Built[len(s.Built)-1].Unix, 0).UTC()
+	return time.Unix(s.Built.Boundaries[len(s.Built.Boundaries)-1].Unix, 0).UTC()
 }

@@ -99,6 +99,7 @@ func Open(ctx context.Context, cfg config.Config, log *slog.Logger, p Process) (
 		e.openOccupancy,
 		e.openSpanLog,
 		e.openRegister,
+		func() error { return e.checkLeftKafka(ctx) },
 		e.openIngester,
 		e.openLiveStore,
 		e.openBuilder,

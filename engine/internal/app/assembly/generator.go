@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/app/config"
-	"github.com/ringctl/ringctl/engine/internal/app/kafka"
 	"github.com/ringctl/ringctl/engine/internal/app/server"
 	"github.com/ringctl/ringctl/engine/internal/generator"
 	"github.com/ringctl/ringctl/engine/internal/generator/forwarder"
@@ -74,7 +73,7 @@ func (e *Engine) generatorGroup() (join func() (generator.SpanLog, error), err e
 	if e.spans == nil || e.cfg.Generator.RingMode == "" {
 		return func() (generator.SpanLog, error) { return nil, nil }, nil
 	}
-	c := spanlog.GroupConfig{Group: kafka.GeneratorGroup(e.cfg), Member: e.cfg.Instance.ID,
+	c := spanlog.GroupConfig{Group: e.cfg.Ingest.Kafka.GeneratorGroup(), Member: e.cfg.Instance.ID,
 		Assigned: e.generator.Assigned, Release: e.generator.Release}
 	if e.cfg.Generator.RingMode == config.RingModeGenerator {
 		owned, err := e.rings.OwnPartition(config.RingGenerators, nil, nil)

@@ -68,6 +68,9 @@ func (e *Engine) openRisks() *risks.Watcher {
 		Certificates: e.ports.CertificateExpiries, Poll: e.cfg.Storage.Trace.Poll,
 		Cycle: e.cfg.Worker.Compaction.Every, MaxBackupAge: e.cfg.Worker.MaxBackupAge,
 	}
+	if e.spans != nil {
+		c.OfKafka = e.spans.Risks
+	}
 	if e.builder != nil {
 		c.Backlogs = append(c.Backlogs, e.builder.Backlog)
 	}

@@ -20,7 +20,8 @@ func TestNode(t *testing.T) {
 	if !slices.Equal(n.Instances, []string{"node-1"}) || n.NotReady == "" {
 		t.Errorf("got %+v, want node-1 with a reason why it is not ready", n)
 	}
-	if want := []string{config.RingLiveStore, config.RingPartitions}; !slices.Equal(n.Unused, want) {
+	want := []string{config.RingLiveStore, config.RingPartitions, config.RingBuilder}
+	if !slices.Equal(n.Unused, want) {
 		t.Errorf("unused rings: got %v, want %v", n.Unused, want)
 	}
 	for _, settings := range []string{n.Settings, read(t, e, "/status/config")} {

@@ -1,9 +1,11 @@
 package assembly
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"time"
 
@@ -18,6 +20,45 @@ import (
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/cluster/spanlog"
 )
+
+// rescueTime lets a live-store look at the log several times, and upload what it has found missing there.
+const rescueTime = 30 * time.Second
+
+// installation describes this cluster to the span log.
+func (e *Engine) installation() spanlog.Installation {
+	in := spanlog.Installation{
+		Bucket: kafka.Bucket{Of: e.storage.Bucket}, Label: e.cfg.Memberlist.ClusterLabel,
+		InUse:    func() bool { return slices.Contains(e.limits.WritePaths(), config.PathKafka) },
+		IsWriter: e.cfg.Has(config.TargetDistributor), Visible: horizon.VisibleAfter(e.cfg), RescueTime: rescueTime,
+	}
+	if e.needsRegister() {
+		in.NoteLoss = func(ctx context.Context, l spanlog.Loss) error {
+			return e.register.NoteDeleted(ctx, l.TopicID, l.Partition, l.From, l.To)
+		}
+	}
+	return in
+}
+
+// openSpanLog connects to Kafka, if a write path uses it.
+func (e *Engine) openSpanLog() (err error) {
+	e.spans, err = kafka.Open(e.cfg, e.installation(), e.life)
+	return err
+}
+
+// checkLeftKafka refuses a configuration without Kafka while a topic may have spans that are in no block. Queries would
+// lack them without a mark.
+func (e *Engine) checkLeftKafka(ctx context.Context) error {
+	concerned := []string{config.TargetDistributor, config.TargetLiveStore, config.TargetQuerier}
+	if e.cfg.UsesKafka() || e.storage.WasDown || !slices.ContainsFunc(concerned, e.cfg.Has) {
+		return nil
+	}
+	err := e.installation().CheckLeft(ctx, e.cfg.Ingest.Kafka.AbandonTopic)
+	if err != nil && !errors.Is(err, spanlog.ErrRefused) {
+		e.log.Warn("cannot check whether the cluster has left spans in Kafka", "err", err)
+		return nil
+	}
+	return err
+}
 
 // readable returns an error while a live-store cannot read its partition from Kafka. If most tenants write to the
 // partitions directly, they must not depend on Kafka.
@@ -39,8 +80,11 @@ func (e *Engine) openFollower(owned *membership.Partition, liveStores func() *ri
 		VisibleAfter: horizon.VisibleAfter(e.cfg),
 	}
 	f, err := livestore.NewFollower(livestore.FollowerConfig{Partition: partition, Visible: horizon.VisibleAfter(e.cfg),
-		Uses:  func(tenantID string) bool { return e.limits.WritePath(tenantID) == config.PathKafka },
+		Uses: func(tenantID string) bool {
+			return e.limits.WritePath(tenantID) == config.PathKafka || e.spans.IsDraining()
+		},
 		Group: livestore.Group(e.cfg.Instance.ID), Lag: spanlog.NewLag(e.life.Metrics), IsUnused: e.pending.OwnIsUnused,
+		Upload: e.storage.UploadBesideReserve, UploadTimeout: e.shutdown.UploadTimeout(),
 		Store: e.memory.accounted(recent.Config{
 			Dir: filepath.Join(e.cfg.Storage.Trace.WAL.Path, "span-log"), TenantBytes: c.MaxTenantBytes,
 			NodeBytes: c.MaxNodeBytes, KeepLocal: c.KeepBlocks,
@@ -73,13 +117,13 @@ func (e *Engine) openBuilder() error {
 		Owns: func(partition int32) bool {
 			return kafka.BuilderOf(instance.Ring(), partition, time.Now()) == instance.ID()
 		},
-		Open: func(s spanlog.Section) (blockbuilder.Store, error) {
+		Open: func(partition int32, blockID func(tenantID string) string) (blockbuilder.Store, error) {
 			return recent.Open(e.memory.accounted(recent.Config{
-				Dir:     filepath.Join(e.cfg.Storage.Trace.WAL.Path, "block-builder", strconv.Itoa(int(s.Partition))),
-				BlockID: s.BlockID, Upload: e.storage.UploadBesideReserve, FlushConcurrency: flushConcurrency,
+				Dir:     filepath.Join(e.cfg.Storage.Trace.WAL.Path, "block-builder", strconv.Itoa(int(partition))),
+				BlockID: blockID, Upload: e.storage.UploadBesideReserve, FlushConcurrency: flushConcurrency,
 			}), log, nil)
 		},
-		Concurrency: e.cfg.Builder.Concurrency, NoteDeleted: e.register.NoteDeleted,
+		Concurrency: e.cfg.Builder.Concurrency,
 	}, e.spans, log, e.life.Metrics)
 	if e.cfg.LiveStore.Recent.FlushOnShutdown {
 		e.shutdown.AddBuilder(e.builder, e.tenants.occupancy.Err)

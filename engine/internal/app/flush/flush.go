@@ -150,8 +150,7 @@ func (f *Server) awaitBuilders(ctx context.Context, known *partition.Ring) error
 		}
 		now, _ := spans.Status(ctx) // the next poll tries again
 		maps.DeleteFunc(ends, func(id int32, end int64) bool {
-			built, _ := now[id].Built.Next()
-			return built >= end
+			return now[id].Next() >= end
 		})
 	}
 	if len(unreached) > 0 {

@@ -1,7 +1,6 @@
 package kafka
 
 import (
-	"cmp"
 	"context"
 	"encoding/binary"
 	"hash/crc32"
@@ -9,7 +8,6 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/app/config"
 	"github.com/ringctl/ringctl/engine/internal/app/rings"
-	"github.com/ringctl/ringctl/engine/internal/generator"
 	"github.com/ringctl/ringctl/engine/internal/replication/livestore"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
@@ -35,11 +33,6 @@ func logConsumers(id int32, builders *ring.Ring, partitions *partition.Ring, now
 	return out
 }
 
-// GeneratorGroup returns the consumer group of the generators.
-func GeneratorGroup(c *config.Config) string {
-	return cmp.Or(c.Ingest.Kafka.ConsumerGroup, generator.Group)
-}
-
 // Describer returns a function that describes the topic and its consumers. It makes the process watch their rings.
 func Describer(
 	cfg *config.Config, spans *spanlog.Client, r *rings.Rings,
@@ -60,6 +53,6 @@ func Describer(
 		now := time.Now()
 		return spans.Describe(ctx, func(partition int32) []ringapi.LogConsumer {
 			return logConsumers(partition, builders.Ring(), partitions.Ring(), now)
-		}, GeneratorGroup(cfg), now)
+		}, cfg.Ingest.Kafka.GeneratorGroup(), now)
 	}, nil
 }

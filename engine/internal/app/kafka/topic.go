@@ -17,8 +17,9 @@ import (
 	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
-// Open connects to Kafka, and adds the service that creates the topic. It returns nil without the Kafka write path.
-func Open(cfg *config.Config, p *lifecycle.Process) (*spanlog.Client, error) {
+// Open connects to Kafka, and adds the service that creates and audits the topic. It returns nil without the Kafka
+// write path.
+func Open(cfg *config.Config, in spanlog.Installation, p *lifecycle.Process) (*spanlog.Client, error) {
 	if !cfg.UsesKafka() {
 		return nil, nil
 	}
@@ -26,12 +27,12 @@ func Open(cfg *config.Config, p *lifecycle.Process) (*spanlog.Client, error) {
 	if c.AWS == nil {
 		c.AWS = awsauth.NewMSK(c.MSKRegion)
 	}
-	spans, err := spanlog.Open(c, p.Log.With("component", "span log"))
+	spans, err := in.Open(c, p.Log.With("component", "span log"))
 	if err != nil {
 		return nil, err
 	}
 	p.OnClose(spans.Close)
-	w := &topicWatcher{log: p.Log, address: c.Address}
+	w := &topicWatcher{log: p.Log, address: c.Address, spans: spans, isAlone: !cfg.Clustered() && in.IsWriter}
 	switch {
 	case cfg.Has(config.TargetLiveStore), cfg.Has(config.TargetBuilder):
 		w.prepare = spans.Prepare
@@ -59,11 +60,13 @@ const topicPoll = 10 * time.Second
 // topicWatcher prepares the Kafka topic at the start, and again when it changes or is lost.
 type topicWatcher struct {
 	prepare func(context.Context) error
+	spans   *spanlog.Client
+	isAlone bool // no other process writes to the topic
 	address string
 	log     *slog.Logger
 
 	mu   sync.Mutex
-	seen bool  // the topic was prepared, and the brokers have not said since that it is missing
+	seen bool  // the topic was prepared, and the brokers have not said since that it is missing or another's
 	last error // of the last attempt
 }
 
@@ -84,12 +87,35 @@ func (w *topicWatcher) run(ctx context.Context) error {
 		pause := backoff.Policy{First: time.Second, Max: topicPoll}.Delay(try)
 		err := w.prepare(ctx)
 		w.mu.Lock()
-		w.seen, w.last = err == nil || (w.seen && !errors.Is(err, spanlog.ErrNoTopic)), err
+		w.seen = err == nil || (w.seen && !errors.Is(err, spanlog.ErrNoTopic) && !errors.Is(err, spanlog.ErrRefused))
+		w.last = err
 		w.mu.Unlock()
 		if err != nil && ctx.Err() == nil {
 			w.log.Warn("cannot prepare the span log, retrying", "err", err, "in", pause)
 		}
+		if err == nil {
+			if err := w.spans.Audit(ctx); err != nil && ctx.Err() == nil {
+				w.log.Warn("cannot compare the span log with the blocks, retrying", "err", err, "in", pause)
+			}
+		}
 		_ = clock.Sleep(ctx, pause) // the loop checks ctx
 	}
+	w.end(context.WithoutCancel(ctx))
 	return nil
+}
+
+// endTimeout bounds the delay of a shutdown while Kafka or the bucket is down.
+const endTimeout = 2 * time.Second
+
+// end runs after the distributor and the block-builder of the process have stopped.
+func (w *topicWatcher) end(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, endTimeout)
+	defer cancel()
+	err := w.spans.SaveCommits(ctx)
+	if err == nil && w.isAlone && w.ready() == nil {
+		err = w.spans.CloseIfBuilt(ctx)
+	}
+	if err != nil {
+		w.log.Warn("the bucket lacks the last progress of the span log", "err", err)
+	}
 }

@@ -29,6 +29,9 @@ type Config struct {
 	ListingFails func() bool
 	Poll         time.Duration // blocklist_poll
 
+	// OfKafka returns the risks of the topic. It is nil without the Kafka write path.
+	OfKafka func() []ringapi.Risk
+
 	// Worker and Bucket are nil if the process runs no backend worker.
 	Worker       Worker
 	Bucket       Bucket
@@ -116,6 +119,9 @@ func (w *Watcher) Current(now time.Time) (all []ringapi.Risk) {
 				"max_stored_bytes (tenant %s)", humanize.List(ids, 3))
 		}
 	}
+	if w.cfg.OfKafka != nil {
+		all = append(all, w.cfg.OfKafka()...)
+	}
 	for _, p := range valueOf(&w.progress) {
 		if p.Stalled != "" {
 			add(p.Work.Finding(), "%s", p.Stalled)
@@ -146,6 +152,7 @@ func (w *Watcher) export(p *lifecycle.Process) {
 		}
 		values := map[string]float64{
 			ringapi.RiskBackup: 0, ringapi.RiskCertificate: 0, ringapi.RiskRetention: 0, ringapi.RiskSharedBucket: 0,
+			ringapi.RiskKafkaRetention: 0, ringapi.RiskKafkaTopic: 0,
 		}
 		for _, work := range ringapi.AllWork() {
 			values[work.Finding()] = 0

@@ -153,6 +153,9 @@ func (p *Node) describeNode(settings string, leases []ringapi.Lease) ringapi.Nod
 	if slices.Equal(n.WritePaths, []string{config.PathReplicated}) && idle(peer.RoleLiveStore) {
 		n.Unused = append(n.Unused, config.RingLiveStore, config.RingPartitions)
 	}
+	if !p.Config.UsesKafka() {
+		n.Unused = append(n.Unused, config.RingBuilder)
+	}
 	return n
 }
 

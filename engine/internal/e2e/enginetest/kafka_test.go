@@ -201,3 +201,33 @@ func TestKafkaClusterSurvivesKills(t *testing.T) {
 	until(t, "the log is processed", func() error { return caughtUp(c.node("builder-1"), 2) })
 	tr.checkReplicated(frontend, 2)
 }
+
+// TestKafkaIsLeftOnlyWithAllSpansInBlocks removes ingest.kafka after a kill, and then after a shutdown.
+func TestKafkaIsLeftOnlyWithAllSpansInBlocks(t *testing.T) {
+	testsize.OnlyLong(t)
+	dir := t.TempDir()
+	settings := "distributor: {write_path: kafka}\n" + strings.Replace(kafka(t), "duration: 1s", "duration: 50s", 1)
+	with, without := single(t, dir, settings), single(t, dir, "")
+	with.launch()
+	with.ready()
+	tr := newTraffic(t, func() string { return with.addr("otlp-http") }, "", "leaving")
+	stop := make(chan struct{})
+	senders := tr.flood(1, stop)
+	tr.awaitAcks(3)
+	close(stop)
+	senders.Wait()
+	with.kill()
+
+	without.exec()
+	if code := without.wait(); code == 0 || !strings.Contains(without.logText(), "abandon_topic") {
+		t.Fatalf("got the exit code %d and\n%s\nwant a refusal", code, without.logText())
+	}
+	with.launch()
+	with.ready()
+	with.stop()
+	without.launch()
+	without.ready()
+	for _, sent := range tr.acknowledged() {
+		must(t, api{base: without.http}.isWhole(sent))
+	}
+}

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"maps"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -29,6 +28,7 @@ type Log interface {
 	Read(partition int32, from int64) (*spanlog.Reader, error)
 	Grow(ctx context.Context, partition int32) error
 	CommitRead(ctx context.Context, group string, partition int32, offset int64, now time.Time) error
+	CommitRescued(ctx context.Context, partition int32, p spanlog.Progress, offset int64, now time.Time) error
 }
 
 // Group returns the consumer group of a live-store: its ID without the number at the end, as in Tempo. Each zone is a group.
@@ -44,7 +44,7 @@ type FollowerConfig struct {
 	Partition int32
 	// Visible is the time after which every querier reads a block that was uploaded.
 	Visible time.Duration
-	// Uses reports whether a tenant's spans go to the log.
+	// Uses reports whether the log may have recent spans of a tenant.
 	Uses func(tenantID string) bool
 	// IsUnused reports whether the partition is known to have no recent spans, by evidence from after the call began.
 	// A follower that cannot read such a partition lacks nothing. Nil: that is never known.
@@ -54,11 +54,14 @@ type FollowerConfig struct {
 	Lag   *spanlog.Lag
 	// Store configures the store. The follower sets BlockID and Upload.
 	Store recent.Config
+	// Upload copies a block to the bucket whose records Kafka has lost. UploadTimeout bounds that in a shutdown.
+	Upload        func(ctx context.Context, tenantID, dir string, m *block.Meta) error
+	UploadTimeout time.Duration
 }
 
 // Follower holds the recent spans that a partition of the span log contains. Block-builders write them into blocks; the
 // follower keeps each section until every querier reads its blocks. It starts without spans and reads them again from the
-// log. Safe for concurrent use.
+// log. If Kafka loses records first, the follower uploads them itself (rescue.go). Safe for concurrent use.
 type Follower struct {
 	cfg   FollowerConfig
 	spans Log
@@ -72,16 +75,33 @@ type Follower struct {
 	caughtUp atomic.Bool  // with what the log contained at the start
 	failure  atomic.Pointer[readFailure]
 
-	mu       sync.Mutex
+	adding sync.Mutex // held while the head changes; taken before mu
+
+	mu      sync.Mutex
+	head    head
+	unbuilt map[block.ID]*unbuilt
+	built   spanlog.Progress // of the log that is being read
+	// stopReading makes the reader start again, for a reason. It is nil while there is no reader.
+	stopReading context.CancelCauseFunc
+	readFrom    int64         // the follower has read all records from here to its position
+	reusedBelow int64         // Kafka may have given the offsets below this one to other records before
+	unsureUntil time.Time     // see restart
+	progress    chan struct{} // closed and replaced when position or unbuilt change
+}
+
+// head describes the records that the store has not cut yet. They belong to one section.
+type head struct {
 	section  spanlog.Section
-	ends     map[block.ID]int64 // offsets behind the spans of the blocks that builders have yet to write
-	built    int64              // everything before this offset is in blocks
-	progress chan struct{}      // closed and replaced when position or built change
+	from     int64 // offset of the first one
+	isOpen   bool  // there are such records
+	isClosed bool  // the last one has ended the section
+	isPart   bool  // they are not the whole section
+	isCut    bool  // the store is cutting them
 }
 
 // NewFollower opens the store of a follower.
 func NewFollower(cfg FollowerConfig, spans Log, log *slog.Logger, reg prometheus.Registerer) (*Follower, error) {
-	f := &Follower{cfg: cfg, spans: spans, log: log, ends: map[block.ID]int64{}, progress: make(chan struct{})}
+	f := &Follower{cfg: cfg, spans: spans, log: log, unbuilt: map[block.ID]*unbuilt{}, progress: make(chan struct{})}
 	cfg.Store.BlockID, cfg.Store.Upload = f.blockID, f.awaitBuilder
 	var err error
 	if f.store, err = recent.Open(cfg.Store, log, reg); err != nil {
@@ -108,6 +128,9 @@ func (f *Follower) Run(ctx context.Context) error {
 	})
 	_ = f.store.Run(ctx) // returns nil
 	running.Wait()
+	if err := f.finish(context.WithoutCancel(ctx)); err != nil {
+		f.log.Error("cannot upload spans that Kafka may have lost", "partition", f.cfg.Partition, "err", err)
+	}
 	return f.store.Close()
 }
 
@@ -121,24 +144,32 @@ func (f *Follower) follow(ctx context.Context) error {
 	if !ok {
 		return cmp.Or(f.spans.Grow(ctx, f.cfg.Partition), errNewPartition)
 	}
-	from, _ := s.Built.Until(s.End).Before(time.Now().Add(-f.cfg.Visible))
-	from = max(from, s.Begin)
+	from := max(s.Built.Until(s.End).Before(time.Now().Add(-f.cfg.Visible)), s.Begin)
 	r, err := f.spans.Read(f.cfg.Partition, from)
 	if err != nil {
 		return err
 	}
 	defer r.Close()
 	f.log.Info("reading the span log", "partition", f.cfg.Partition, "from", from, "end", s.End)
+	reading, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+	f.mu.Lock()
+	f.built, f.readFrom, f.stopReading = s.Built, from, stop
+	f.mu.Unlock()
 	f.advance(from)
 	f.failure.Store(nil)
 	for {
 		f.caughtUp.CompareAndSwap(false, r.Position() >= s.End)
-		e, err := r.Next(ctx)
-		if ctx.Err() != nil {
+		e, err := r.Next(reading)
+		switch {
+		case ctx.Err() != nil:
 			return nil
-		}
-		if errors.Is(err, spanlog.ErrNewTopic) {
-			return errors.Join(err, f.forgetOffsets(ctx))
+		case reading.Err() != nil:
+			return f.restart(ctx, context.Cause(reading))
+		case errors.Is(err, spanlog.ErrNewTopic):
+			return f.restart(ctx, err)
+		case e.Missing < 0:
+			return f.restart(ctx, errTruncated)
 		}
 		if err != nil { // the reader reconnects
 			f.failure.Store(&readFailure{err, time.Now()})
@@ -153,29 +184,29 @@ func (f *Follower) follow(ctx context.Context) error {
 	}
 }
 
-// forgetOffsets prepares for a topic whose offsets start again. No builder will finish the sections of the old one.
-func (f *Follower) forgetOffsets(ctx context.Context) error {
-	f.advance(0)
-	err := f.store.CutAll(ctx)
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	f.section, f.built = spanlog.Section{}, 0
-	clear(f.ends)
-	return err
-}
-
 var errNewPartition = errors.New("the partition is not available yet")
 
 // add stores the spans of a record. The store's limits make the log wait, not the spans disappear.
 func (f *Follower) add(ctx context.Context, e spanlog.Entry) error {
-	if e.Section.Start != f.section.Start || f.section.Began.IsZero() {
-		if err := f.store.CutAll(ctx); err != nil {
+	f.adding.Lock()
+	defer f.adding.Unlock()
+	if h := f.head; h.isOpen && (h.isCut || e.Section.Start != h.section.Start) {
+		if err := f.cut(ctx, h.isClosed || e.Missing == 0); err != nil {
 			return err
 		}
-		f.mu.Lock()
-		f.section = e.Section
-		f.mu.Unlock()
 	}
+	f.mu.Lock()
+	if !f.head.isOpen {
+		f.head = head{section: e.Section, from: e.Offset, isOpen: true, isPart: e.Offset != e.Section.Start}
+		if e.Offset < f.reusedBelow {
+			f.head.section = e.Section.Distinct()
+		}
+	}
+	f.head.isClosed = e.Closes
+	if e.Missing > 0 {
+		f.readFrom = e.Offset
+	}
+	f.mu.Unlock()
 	otlp, err := spanlog.Decode(f.decoded[:0], e.Value)
 	f.decoded = otlp
 	for err == nil && len(otlp) > 0 {
@@ -230,42 +261,66 @@ func (f *Follower) until(ctx context.Context, done func() bool) error {
 func (f *Follower) blockID(tenantID string) block.ID {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	id := f.section.BlockID(tenantID)
-	f.ends[id] = f.position.Load()
+	h, end := &f.head, f.position.Load()
+	id := h.section.BlockID(tenantID)
+	if h.isPart {
+		id = h.section.PartID(tenantID, h.from, end)
+	}
+	if h.isCut {
+		f.unbuilt[id] = &unbuilt{from: h.from, to: end}
+		if h.from < f.reusedBelow {
+			f.unbuilt[id].fate = orphaned
+		}
+	}
 	return id
 }
 
-// awaitBuilder is called in the place of an upload. It returns when block-builders have uploaded all spans of the
-// block, in whatever sections.
+// awaitBuilder is called in the place of an upload. It returns when the bucket has all spans of the block, in whatever
+// sections.
 func (f *Follower) awaitBuilder(ctx context.Context, _, _ string, m *block.Meta) error {
-	return f.until(ctx, func() bool { return f.built > 0 && f.built >= f.ends[m.ID] })
+	return f.until(ctx, func() bool { return f.unbuilt[m.ID] == nil })
 }
 
 // watchBuilders follows the progress of the block-builders, and publishes that of this follower.
 func (f *Follower) watchBuilders(ctx context.Context) {
 	committed := int64(-1)
 	for ctx.Err() == nil {
+		position := f.position.Load()
 		all, err := f.spans.Status(ctx)
-		s, ok := all[f.cfg.Partition]
-		if err == nil && ok {
-			f.mu.Lock()
-			f.built = s.Next()
-			maps.DeleteFunc(f.ends, func(_ block.ID, end int64) bool { return end <= f.built })
-			f.signal()
-			f.mu.Unlock()
-			position := f.position.Load()
+		var failed error
+		if s, ok := all[f.cfg.Partition]; err == nil && ok {
+			failed = f.compare(ctx, s, position)
+			position = f.position.Load()
 			f.cfg.Lag.Set(f.cfg.Group, f.cfg.Partition, s.End-position, time.Unix(0, f.newest.Load()))
 			if position != committed && position > 0 {
 				if err = f.spans.CommitRead(ctx, f.cfg.Group, f.cfg.Partition, position, time.Now()); err == nil {
 					committed = position
 				}
 			}
+		} else {
+			failed = f.rescue(ctx)
+		}
+		if failed != nil && ctx.Err() == nil {
+			f.log.Warn("cannot upload spans that Kafka has lost, retrying", "partition", f.cfg.Partition, "err", failed)
 		}
 		if err != nil && ctx.Err() == nil {
 			f.log.Debug("cannot compare the position with the span log", "partition", f.cfg.Partition, "err", err)
 		}
 		_ = clock.Sleep(ctx, 5*time.Second)
 	}
+}
+
+// checkComplete returns an error while the follower lacks records that queries may find neither in a block nor among
+// the losses. That ends when the progress of the partition has been past them for as long as queriers need to see it.
+func (f *Follower) checkComplete() error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	now := time.Now()
+	if now.Before(f.unsureUntil) || (f.stopReading != nil && f.built.Before(now.Add(-f.cfg.Visible)) < f.readFrom) {
+		return fmt.Errorf("partition %d: Kafka has lost records that this live-store lacks, and that may be in no block",
+			f.cfg.Partition)
+	}
+	return nil
 }
 
 // confirmWait bounds how long a request waits for spans that were acknowledged before it.
@@ -287,7 +342,7 @@ func (f *Follower) Confirm(ctx context.Context, tenantID string) error {
 		return fmt.Errorf("the end of partition %d is unknown: %w", f.cfg.Partition, err)
 	}
 	if f.until(wait, func() bool { return f.position.Load() >= end }) == nil {
-		return nil
+		return f.checkComplete()
 	}
 	age := time.Since(time.Unix(0, f.newest.Load())).Round(time.Second)
 	return fmt.Errorf("partition %d: this live-store is %d records behind the span log; its newest span is %s old", f.cfg.Partition, end-f.position.Load(), age)

@@ -257,15 +257,19 @@ func (r *Register) Forget(ctx context.Context, req ringapi.ForgetDisks) error {
 	return nil
 }
 
-// NoteDeleted records that Kafka has deleted spans of a partition before they were in a block. offset is the first
-// record that remains, so that repeating the call adds nothing.
-func (r *Register) NoteDeleted(ctx context.Context, partition int32, offset int64, from, to time.Time) error {
+// NoteDeleted records that Kafka has deleted spans of a partition before they were in a block. The partition is -1 for
+// a whole topic. The losses of a partition that begin in the same step of time share one record.
+func (r *Register) NoteDeleted(ctx context.Context, topicID string, partition int32, from, to time.Time) error {
+	from = from.Truncate(ringapi.HolderStep)
 	h := ringapi.Holder{
-		Disk: fmt.Sprintf("%012x", digest(fmt.Sprint(partition, " ", offset))>>16), Version: to.UnixMilli(),
+		Disk:  fmt.Sprintf("%012x", digest(fmt.Sprint(topicID, " ", partition, " ", from.Unix()))>>16),
 		State: ringapi.HolderHolds, Ring: ringapi.HeldByKafka, Instance: fmt.Sprint("kafka-partition-", partition),
-		Partition: partition, Copies: 1,
+		Version: to.UnixMilli(), Partition: partition, Copies: 1,
 		// Spans are older than their records, and the clocks of senders may be ahead.
 		From: from.Add(-ringapi.HolderStep).UTC(), To: to.Add(time.Minute).UTC(),
+	}
+	if partition < 0 {
+		h.Instance = "kafka-topic"
 	}
 	r.mu.Lock()
 	r.learn(&h).own = true

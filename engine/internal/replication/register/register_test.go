@@ -257,7 +257,7 @@ func TestRecordsThatKafkaHasDeleted(t *testing.T) {
 	c := newCluster(t)
 	builder := c.start("builder")
 	for range 2 {
-		if err := builder.NoteDeleted(t.Context(), 3, 100, thisStep, thisStep); err != nil {
+		if err := builder.NoteDeleted(t.Context(), "topic", 3, thisStep, thisStep); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -32,6 +32,9 @@ type Log interface {
 	Read(partition int32, from int64) (*spanlog.Reader, error)
 	CloseSection(ctx context.Context, partition int32, tenantID string) error
 	Commit(ctx context.Context, partition int32, p spanlog.Progress, offset int64, now time.Time) (spanlog.Progress, error)
+	SkipDeleted(ctx context.Context, partition int32, s spanlog.PartitionStatus) error
+	Skip(ctx context.Context, partition int32, p spanlog.Progress, offset int64, until time.Time) (spanlog.Progress, error)
+	Rewind(ctx context.Context, partition int32, p spanlog.Progress, end int64) (spanlog.Progress, error)
 }
 
 // Store turns the spans of one section into blocks. A recent.Store does.
@@ -45,15 +48,12 @@ type Store interface {
 type Config struct {
 	// Owns reports whether this builder is responsible for a partition.
 	Owns func(partition int32) bool
-	// Open returns an empty store for one section.
-	Open func(spanlog.Section) (Store, error)
+	// Open returns an empty store for one section. blockID is final when the store is flushed.
+	Open func(partition int32, blockID func(tenantID string) string) (Store, error)
 	// Concurrency is the number of partitions that are built at once; it bounds the memory.
 	Concurrency int
 	// Interval is the time between two polls of the log. Default 1s.
 	Interval time.Duration
-	// NoteDeleted records that Kafka has deleted the records before an offset too early. from and to bound the times at
-	// which they were written. The builder goes on only after it has succeeded. It may be nil.
-	NoteDeleted func(ctx context.Context, partition int32, offset int64, from, to time.Time) error
 }
 
 // Builder builds blocks. Safe for concurrent use.
@@ -136,8 +136,7 @@ func (b *Builder) assign(ctx context.Context) error {
 		if s.Next() < s.End && since.Unix() > 0 && (oldest.IsZero() || since.Before(oldest)) {
 			oldest = since
 		}
-		b.keepOffset(ctx, partition, s, now)
-		if s.Next() == s.End || b.busy[partition] || now.Before(b.due[partition]) {
+		if (s.Next() == s.End && !s.NeedsCommit) || s.Unverified || b.busy[partition] || now.Before(b.due[partition]) {
 			continue
 		}
 		b.busy[partition] = true
@@ -163,30 +162,24 @@ func (b *Builder) Backlog() (oldest time.Time, usual time.Duration) {
 	return *cmp.Or(b.oldest.Load(), new(time.Time)), 150 * time.Second
 }
 
-// keepPeriod is the time after which the offset of an idle partition is committed again. Kafka forgets an offset a week after
-// its last commit (offsets.retention.minutes), and a builder would then repeat all sections that the topic still has.
-const keepPeriod = 12 * time.Hour
-
-func (b *Builder) keepOffset(ctx context.Context, partition int32, s spanlog.PartitionStatus, now time.Time) {
-	offset, committed := s.Built.Position(s.Begin)
-	if s.Built == nil || offset < s.End || now.Sub(committed) < keepPeriod {
-		return
+// commit records that blocks have the records before an offset. It also counts those that any process has skipped.
+func (b *Builder) commit(
+	ctx context.Context, partition int32, p spanlog.Progress, offset int64,
+) (spanlog.Progress, error) {
+	next, err := b.spans.Commit(ctx, partition, p, offset, time.Now())
+	if err == nil && p.Uncounted > 0 {
+		b.metrics.lost.WithLabelValues(label(partition)).Add(float64(p.Uncounted))
 	}
-	if _, err := b.spans.Commit(ctx, partition, s.Built, offset, now); err != nil {
-		b.log.Warn("cannot refresh the offset of an idle partition, retrying", "partition", partition, "err", err)
-	}
+	return next, err
 }
 
-// truncated handles a committed offset behind the end of the log. Usually the end has moved on since it was read. Otherwise
-// brokers have lost records, and new ones take their offsets: the builder repeats the section in which the log was cut.
-func (b *Builder) truncated(ctx context.Context, partition int32, s spanlog.PartitionStatus) (spanlog.PartitionStatus, error) {
+// truncated handles a progress behind the end of the log. Usually the end has moved on since it was read.
+func (b *Builder) truncated(ctx context.Context, partition int32, p spanlog.Progress) error {
 	end, err := b.spans.End(ctx, partition)
-	if err != nil || end >= s.Next() {
-		return spanlog.PartitionStatus{}, err
+	if err == nil && end < p.Next() {
+		_, err = b.spans.Rewind(ctx, partition, p, end)
 	}
-	b.log.Error("Kafka has lost records that are in blocks; building continues from an earlier offset", "partition", partition, "committed", s.Next(), "end", end)
-	s.End, s.Built = end, s.Built.Until(end)
-	return s, nil
+	return err
 }
 
 // reads records when the section began that is built next.
@@ -198,28 +191,34 @@ func (b *Builder) reads(s spanlog.Section) {
 
 // build writes the finished sections of a partition. It returns when to try the next one.
 func (b *Builder) build(ctx context.Context, partition int32, s spanlog.PartitionStatus) (due time.Time, err error) {
-	if s.Next() > s.End {
-		if s, err = b.truncated(ctx, partition, s); err != nil || s.Next() >= s.End {
-			return due, err
-		}
+	switch {
+	case s.Next() > s.End:
+		return due, b.truncated(ctx, partition, s.Built)
+	case s.Next() == s.End:
+		_, err = b.commit(ctx, partition, s.Built, s.End)
+		return due, err
+	case s.Lost() > 0:
+		return due, b.spans.SkipDeleted(ctx, partition, s)
 	}
 	r, err := b.spans.Read(partition, s.Next())
 	if err != nil {
 		return due, err
 	}
 	defer r.Close()
-	first, err := r.Next(ctx)
+	first, err := nextWithin(ctx, r)
 	if err != nil {
 		return due, err
 	}
-	if s.Lost() > 0 && b.cfg.NoteDeleted != nil {
-		// The last commit may be a whole section later than the first record that it has left.
-		from := time.Unix(s.Built[max(0, len(s.Built)-3)].Unix, 0)
-		if err := b.cfg.NoteDeleted(ctx, partition, s.Begin, from, first.Section.Began); err != nil {
+	for progress := s.Built; b.cfg.Owns(partition); {
+		if first.Missing < 0 {
+			_, err = b.spans.Rewind(ctx, partition, progress, first.Offset)
 			return due, err
 		}
-	}
-	for progress, lost := s.Built, s.Lost(); b.cfg.Owns(partition); lost = 0 {
+		if first.Missing > 0 {
+			if progress, err = b.spans.Skip(ctx, partition, progress, first.Offset, first.Time); err != nil {
+				return due, err
+			}
+		}
 		b.reads(first.Section)
 		if wait := untilDue(first.Section); wait > 0 && wait <= shortWait && !first.Closes && !b.finishing.Load() {
 			return time.Now().Add(wait), nil
@@ -231,14 +230,10 @@ func (b *Builder) build(ctx context.Context, partition int32, s spanlog.Partitio
 		if err != nil {
 			return due, err
 		}
-		if progress, err = b.spans.Commit(ctx, partition, progress, end, time.Now()); err != nil {
+		if progress, err = b.commit(ctx, partition, progress, end); err != nil {
 			return due, err
 		}
 		b.metrics.built.Inc()
-		if lost > 0 {
-			b.metrics.lost.WithLabelValues(label(partition)).Add(float64(lost))
-			b.log.Error("Kafka deleted records before they were in a block; the retention of the topic is too short", "partition", partition, "records", lost)
-		}
 		if next == nil {
 			break
 		}
@@ -257,7 +252,12 @@ func (b *Builder) buildSection(
 	case <-ctx.Done():
 		return nil, 0, ctx.Err()
 	}
-	store, err := b.cfg.Open(first.Section)
+	store, err := b.cfg.Open(first.Section.Partition, func(tenantID string) string {
+		if next != nil && next.Missing != 0 { // a live-store may have the whole section
+			return first.Section.PartID(tenantID, first.Offset, end)
+		}
+		return first.Section.BlockID(tenantID)
+	})
 	if err != nil {
 		return nil, 0, err
 	}
@@ -274,7 +274,7 @@ func (b *Builder) buildSection(
 var errNotDue = errors.New("the section has not ended")
 
 // readSection stores the spans of the section that begins with first. It returns the first record of the next section, nil
-// if that was not read, and its offset. Unless the section is due, it must end before logEnd.
+// if that was not read, and the offset behind the section. Unless the section is due, it must end before logEnd.
 func (b *Builder) readSection(
 	ctx context.Context, r *spanlog.Reader, store Store, first spanlog.Entry, logEnd int64,
 ) (next *spanlog.Entry, end int64, err error) {
@@ -293,13 +293,25 @@ func (b *Builder) readSection(
 				return nil, 0, err
 			}
 		}
-		if e, err = r.Next(ctx); err != nil {
+		if e, err = nextWithin(ctx, r); err != nil {
 			return nil, 0, err
 		}
-		if e.Section.Start != first.Section.Start {
-			return &e, e.Offset, nil
+		if e.Section.Start != first.Section.Start || e.Missing != 0 {
+			return &e, e.Offset - e.Missing, nil
 		}
 	}
+}
+
+// readTimeout bounds the wait for a record that the log had a moment ago. Kafka may have deleted it since.
+const readTimeout = 30 * time.Second
+
+func nextWithin(ctx context.Context, r *spanlog.Reader) (spanlog.Entry, error) {
+	if r.Buffered() {
+		return r.Next(ctx)
+	}
+	ctx, cancel := context.WithTimeout(ctx, readTimeout)
+	defer cancel()
+	return r.Next(ctx)
 }
 
 // closeIdle ends the section if the log ends with e: no other record would.
@@ -314,9 +326,6 @@ func (b *Builder) closeIdle(ctx context.Context, r *spanlog.Reader, e spanlog.En
 // store adds the spans of a record. A record that cannot be decoded is counted and skipped: it stays in Kafka until its
 // retention ends, and must not hold up the partition.
 func (b *Builder) store(ctx context.Context, store Store, e spanlog.Entry) error {
-	if e.Missing > 0 {
-		b.metrics.lost.WithLabelValues(label(e.Section.Partition)).Add(float64(e.Missing))
-	}
 	otlp, err := spanlog.Decode(nil, e.Value)
 	if err == nil && len(otlp) > 0 {
 		err = store.Push(ctx, e.Tenant, otlp)

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -24,6 +25,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/storage/recent"
 	"github.com/ringctl/ringctl/internal/cluster/spanlog"
 	"github.com/ringctl/ringctl/internal/spans/trace"
+	"github.com/ringctl/ringctl/internal/testing/logbucket"
 	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
@@ -38,6 +40,8 @@ type cluster struct {
 	kafka   *kgo.Client
 	bucket  string
 	written int // spans
+	ledger  *logbucket.Bucket
+	losses  atomic.Int64 // that were marked
 }
 
 func newCluster(t *testing.T) *cluster {
@@ -52,7 +56,8 @@ func newCluster(t *testing.T) *cluster {
 		t.Cleanup(fake.Close)
 		cfg.Address = strings.Join(fake.ListenAddrs(), ",")
 	}
-	c := &cluster{t: t, config: cfg, fake: fake, spans: open(t, cfg), bucket: t.TempDir()}
+	c := &cluster{t: t, config: cfg, fake: fake, bucket: t.TempDir(), ledger: logbucket.New()}
+	c.spans = c.open()
 	if err := c.spans.Prepare(t.Context()); err != nil {
 		t.Fatal(err)
 	}
@@ -65,13 +70,25 @@ func newCluster(t *testing.T) *cluster {
 	return c
 }
 
-func open(t *testing.T, cfg spanlog.Config) *spanlog.Client {
-	c, err := spanlog.Open(cfg, slog.New(slog.DiscardHandler))
+func (c *cluster) open() *spanlog.Client {
+	spans, err := spanlog.Installation{
+		Bucket: c.ledger, InUse: func() bool { return true },
+		NoteLoss: func(context.Context, spanlog.Loss) error { c.losses.Add(1); return nil },
+	}.Open(c.config, slog.New(slog.DiscardHandler))
 	if err != nil {
-		t.Fatal(err)
+		c.t.Fatal(err)
 	}
-	t.Cleanup(func() { c.Close() })
-	return c
+	c.t.Cleanup(func() { spans.Close() })
+	return spans
+}
+
+// progress returns that of partition 0.
+func (c *cluster) progress() spanlog.Progress {
+	status, err := c.spans.Status(c.t.Context())
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	return status[0].Built
 }
 
 // write adds a record with one trace, dated in the past so that its section is complete.
@@ -105,12 +122,14 @@ func (c *cluster) builder(owns func(int32) bool) *Builder {
 	if err != nil {
 		c.t.Fatal(err)
 	}
-	return New(Config{Owns: owns, Concurrency: 2, Interval: 5 * time.Millisecond, Open: func(s spanlog.Section) (Store, error) {
-		return recent.Open(recent.Config{Dir: filepath.Join(dir, fmt.Sprint(s.Partition)), BlockID: s.BlockID,
+	open := func(partition int32, blockID func(string) string) (Store, error) {
+		return recent.Open(recent.Config{Dir: filepath.Join(dir, fmt.Sprint(partition)), BlockID: blockID,
 			Upload: func(ctx context.Context, _, dir string, m *block.Meta) error {
 				return block.Upload(ctx, bucket, dir, m)
 			}}, slog.New(slog.DiscardHandler), nil)
-	}}, open(c.t, c.config), slog.New(slog.DiscardHandler), prometheus.NewRegistry())
+	}
+	cfg := Config{Owns: owns, Concurrency: 2, Interval: 5 * time.Millisecond, Open: open}
+	return New(cfg, c.open(), slog.New(slog.DiscardHandler), prometheus.NewRegistry())
 }
 
 // behind reports whether the log has records that are in no block.
@@ -224,9 +243,6 @@ func TestFaults(t *testing.T) {
 			return 0, c.fake.ShufflePartitionLeaders
 		}},
 		{"retention deletes records that are in no block", func(c *cluster, _ time.Time) (int, func()) {
-			if _, err := c.spans.Commit(c.t.Context(), 0, nil, 0, time.Now()); err != nil {
-				c.t.Fatal(err)
-			}
 			var o kadm.Offsets
 			o.Add(kadm.Offset{Topic: c.config.Topic, Partition: 0, At: 4, LeaderEpoch: -1})
 			if _, err := kadm.NewClient(c.kafka).DeleteRecords(c.t.Context(), o); err != nil {
@@ -235,10 +251,33 @@ func TestFaults(t *testing.T) {
 			return 4, func() {}
 		}},
 		{"the log ends before the committed offset", func(c *cluster, _ time.Time) (int, func()) {
-			if _, err := c.spans.Commit(c.t.Context(), 0, nil, 1000, time.Now()); err != nil {
+			if _, err := c.spans.Commit(c.t.Context(), 0, c.progress(), 1000, time.Now()); err != nil {
 				c.t.Fatal(err)
 			}
 			return 0, func() {}
+		}},
+		{"a tool moves the offset to the end", func(c *cluster, _ time.Time) (int, func()) {
+			var o kadm.Offsets
+			o.Add(kadm.Offset{Topic: c.config.Topic, Partition: 0, At: 10, LeaderEpoch: -1})
+			group := "tempod." + c.config.Topic + "." + spanlog.BuilderGroup
+			if err := kadm.NewClient(c.kafka).CommitAllOffsets(c.t.Context(), group, o); err != nil {
+				c.t.Fatal(err)
+			}
+			return 0, func() {}
+		}},
+		{"compaction leaves a gap", func(c *cluster, at time.Time) (int, func()) {
+			if c.fake == nil {
+				c.t.Skip("a real broker compacts when it likes")
+			}
+			for _, tenant := range []string{"b", "c", "c", "d"} { // the last record of each tenant stays
+				c.write(0, tenant, at, 1)
+			}
+			policy := []kadm.AlterConfig{{Name: "cleanup.policy", Value: new("compact")}}
+			if _, err := kadm.NewClient(c.kafka).AlterTopicConfigs(c.t.Context(), policy, c.config.Topic); err != nil {
+				c.t.Fatal(err)
+			}
+			c.fake.Compact()
+			return 10, func() {}
 		}},
 		{"a clock is ahead", func(c *cluster, at time.Time) (int, func()) {
 			c.write(0, "a", time.Now().Add(50*time.Minute), 1)
@@ -258,6 +297,9 @@ func TestFaults(t *testing.T) {
 			c.buildAll(b, meanwhile)
 			if got := testutil.ToFloat64(b.metrics.lost.WithLabelValues("0")); got != float64(lost) {
 				t.Errorf("%v records counted as lost, want %d", got, lost)
+			}
+			if want := lost > 0 || c.progress().Truncations > 0; (c.losses.Load() > 0) != want {
+				t.Errorf("%d losses are marked, want some: %t", c.losses.Load(), want)
 			}
 			if got := c.stored(); got != c.written-lost {
 				t.Errorf("%d spans in blocks, want %d", got, c.written-lost)

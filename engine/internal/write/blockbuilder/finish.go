@@ -25,7 +25,7 @@ func (b *Builder) Finish(ctx context.Context) error {
 	}
 	var all errgroup.Group
 	for partition, s := range status {
-		if s.Next() >= s.End || !b.cfg.Owns(partition) {
+		if s.Next() >= s.End || s.Lost() > 0 || s.Unverified || !b.cfg.Owns(partition) {
 			continue
 		}
 		all.Go(func() error {
@@ -49,7 +49,8 @@ func (b *Builder) finishPartition(ctx context.Context, partition int32, s spanlo
 			return err
 		}
 		current := status[partition]
-		if current.Next() >= min(s.End, current.End) || !b.cfg.Owns(partition) {
+		if current.Next() >= min(s.End, current.End) || current.Lost() > 0 || current.Unverified ||
+			!b.cfg.Owns(partition) {
 			return nil
 		}
 		if _, err := b.build(ctx, partition, current); err != nil {

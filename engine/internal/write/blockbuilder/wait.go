@@ -20,12 +20,8 @@ func untilDue(s spanlog.Section) time.Duration {
 // await skips the records of an open section until it is full or due. Meanwhile it reports that it has nothing to
 // build, see [spanlog.Progress.Idle]. The reports stop with the builder, so a long section does not hide its failure.
 func (b *Builder) await(ctx context.Context, r *spanlog.Reader, s spanlog.Section, built spanlog.Progress) (err error) {
-	if len(built) == 0 {
-		built = spanlog.Progress{{Offset: s.Start}}
-	}
-	offset, _ := built.Next() // below s.Start if Kafka has deleted records, which have yet to be counted
 	for untilDue(s) > 0 && b.cfg.Owns(s.Partition) {
-		built, err = b.spans.Commit(ctx, s.Partition, built, offset, time.Now())
+		built, err = b.commit(ctx, s.Partition, built, built.Next())
 		if err != nil {
 			return err
 		}

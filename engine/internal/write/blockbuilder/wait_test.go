@@ -104,7 +104,7 @@ func TestLongSectionIsNoLagAndIsBuiltWhenItIsFull(t *testing.T) {
 
 func TestReportsKeepEarlierBoundaries(t *testing.T) {
 	c := newCluster(t)
-	var built spanlog.Progress
+	built := c.progress()
 	for i, offset := range []int64{1, 1, 2, 2, 2, 2} {
 		var err error
 		built, err = c.spans.Commit(t.Context(), 0, built, offset, time.Unix(int64(10+i), 0))
@@ -112,7 +112,7 @@ func TestReportsKeepEarlierBoundaries(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if got, want := fmt.Sprint(built), "[{1 10} {2 12} {2 15}]"; got != want {
+	if got, want := fmt.Sprint(built.Boundaries), "[{0 0} {1 10} {2 12} {2 15}]"; got != want {
 		t.Errorf("got the offsets and times %s, want %s", got, want)
 	}
 }

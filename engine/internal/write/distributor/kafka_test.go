@@ -20,6 +20,7 @@ import (
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/spanlog"
 	"github.com/ringctl/ringctl/internal/spans/trace"
+	"github.com/ringctl/ringctl/internal/testing/logbucket"
 )
 
 // defaultTopic returns a client for a topic with Kafka's default settings, on the brokers in RINGCTL_TEST_KAFKA or on
@@ -47,7 +48,8 @@ func defaultTopic(t *testing.T, maxRecord int, hidden bool) *spanlog.Client {
 	}
 	defer admin.Close()
 	_, err = admin.CreateTopic(t.Context(), 1, 1, nil, cfg.Topic)
-	log, err2 := spanlog.Open(cfg, slog.New(slog.DiscardHandler))
+	in := spanlog.Installation{Bucket: logbucket.New(), InUse: func() bool { return true }}
+	log, err2 := in.Open(cfg, slog.New(slog.DiscardHandler))
 	if err := errors.Join(err, err2); err != nil {
 		t.Fatal(err)
 	}

@@ -1,0 +1,299 @@
+package spanlog
+
+import (
+	"context"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+)
+
+// ErrRefused reports that this process must not use the topic. The error says why.
+var ErrRefused = errors.New("the topic is refused")
+
+// admission is the last decision on whether this process may use the topic. It never changes.
+type admission struct {
+	ledger    *ledger
+	refusal   error
+	starts    map[int32]int64 // where the partitions began when this process first saw the topic
+	decidedAt time.Time
+	claimedAt time.Time
+}
+
+// admissionLasts is the time after which a process that does not watch the topic decides again.
+const admissionLasts = time.Minute
+
+// claim names the installation that owns a topic. It is the metadata of an offset in a consumer group that has no
+// members, because that is the only place in Kafka that a client can write without adding a record to the topic.
+type claim struct {
+	Cluster string `json:"cluster"`
+	Label   string `json:"label"`
+}
+
+func (c *Client) ownerGroup() string { return defaultGroupPrefix(c.cfg.Topic) + "owner" }
+
+// idOf returns the ID of a topic as text. Brokers before Kafka 2.8 have no IDs, so the name stands in.
+func idOf(topic kadm.TopicDetail) string {
+	if topic.ID == (kadm.TopicID{}) {
+		return "name-" + topic.Topic
+	}
+	return hex.EncodeToString(topic.ID[:])
+}
+
+// describeTopic returns the topic, or an error if the brokers do not have it.
+func (c *Client) describeTopic(ctx context.Context) (kadm.TopicDetail, error) {
+	cluster, err := c.admin.Metadata(ctx, c.cfg.Topic)
+	topic := cluster.Topics[c.cfg.Topic]
+	if err == nil {
+		err = topic.Err
+	}
+	if err == nil && len(topic.Partitions) == 0 {
+		err = ErrNoTopic
+	}
+	if err != nil {
+		return topic, fmt.Errorf("kafka: topic %s: %w", c.cfg.Topic, err)
+	}
+	return topic, nil
+}
+
+// currentLedger returns the ledger of the topic that the brokers have now, unless this process must not use the topic.
+func (c *Client) currentLedger(ctx context.Context) (*ledger, kadm.TopicDetail, error) {
+	topic, err := c.describeTopic(ctx)
+	if err != nil {
+		return nil, topic, err
+	}
+	a := c.admitted.Load()
+	if a == nil || a.ledger.topicID != idOf(topic) || time.Since(a.decidedAt) > admissionLasts {
+		if a, err = c.admit(ctx, false); err != nil {
+			return nil, topic, err
+		}
+	}
+	return a.ledger, topic, a.refusal
+}
+
+// refusal returns why this process must not use the topic, as far as it knows without a request.
+func (c *Client) refusal() error {
+	if a := c.admitted.Load(); a != nil {
+		return a.refusal
+	}
+	return nil
+}
+
+// isAdmitted reports whether this process is known to be allowed on the topic.
+func (c *Client) isAdmitted() bool { return c.admitted.Load() != nil && c.refusal() == nil }
+
+// admit decides whether this process may use the topic. Without again, a decision about the same topic stands.
+//
+// A process refuses only on evidence that the topic is another's. An outage of the bucket, or a missing permission on
+// a consumer group, leaves it on the topic, because Kafka is what keeps the spans during such an outage.
+func (c *Client) admit(ctx context.Context, again bool) (*admission, error) {
+	if err := c.admitting.LockContext(ctx); err != nil {
+		return nil, err
+	}
+	defer c.admitting.Unlock()
+	topic, err := c.describeTopic(kadm.WithAuthorizedOps(ctx)) // the option bypasses the client's cache
+	if err != nil {
+		return nil, err
+	}
+	last := c.admitted.Load()
+	isSame := last != nil && last.ledger.topicID == idOf(topic)
+	if isSame && !again && time.Since(last.decidedAt) <= admissionLasts {
+		return last, nil
+	}
+	if err := c.adopt(ctx, topic); err != nil {
+		return nil, err
+	}
+	a := &admission{ledger: &ledger{topicID: idOf(topic), parts: map[int32]*ledgerEntry{}}}
+	if isSame {
+		*a = *last
+	} else {
+		a.starts, err = c.beginnings(ctx)
+	}
+	if err != nil {
+		return nil, err
+	}
+	a.decidedAt = time.Now()
+	a.refusal = c.decide(ctx, a)
+	if a.refusal != nil && !errors.Is(a.refusal, ErrRefused) {
+		return nil, a.refusal
+	}
+	c.admitted.Store(a)
+	return a, nil
+}
+
+func (c *Client) beginnings(ctx context.Context) (map[int32]int64, error) {
+	all, err := c.extents(ctx)
+	starts := map[int32]int64{}
+	for id, s := range all {
+		if s.Begin > 0 {
+			starts[id] = s.Begin
+		}
+	}
+	return starts, err
+}
+
+// decide returns a refusal, or another error if Kafka has failed. It claims a topic that has no owner.
+func (c *Client) decide(ctx context.Context, a *admission) error {
+	claims, err := c.awaitCommits(ctx, c.ownerGroup())
+	if err != nil && !IsDenied(err) {
+		return err
+	}
+	var owner claim
+	isClaimed := json.Unmarshal([]byte(claims[0].metadata), &owner) == nil && owner.Cluster != ""
+	began, ids, bucketErr := c.readIdentity(ctx, a.ledger, owner.Cluster)
+	if bucketErr != nil {
+		c.log.Debug("cannot read from the bucket whose topic this is", "err", bucketErr)
+	}
+	var earlier map[int32]commit
+	if began == nil || (began.IsShared && !isClaimed) {
+		if earlier, err = c.awaitCommits(ctx, BuilderGroup); err != nil && !IsDenied(err) {
+			return err
+		}
+	}
+	isUpgraded, stranger, err := c.judgeEarlier(ctx, earlier, bucketErr == nil)
+	if err != nil {
+		return err
+	}
+	isOwn := slices.Contains(ids, owner.Cluster) || (ids == nil && isClaimed && owner.Label == c.in.Label)
+	switch {
+	case isOwn:
+		stranger = ""
+	case isClaimed:
+		stranger = fmt.Sprintf("another installation of tempod (label %q, ID %q)", owner.Label, owner.Cluster)
+	case c.stranger != "": // Kafka deletes the claim with the topic, and its owner must get it back
+		stranger = c.stranger
+	}
+	c.stranger = ""
+	if stranger != "" && c.cfg.ForeignTopic != foreignShare && c.cfg.ForeignTopic != foreignTakeOver {
+		if isClaimed || bucketErr == nil {
+			c.stranger = stranger
+		}
+		return fmt.Errorf("kafka: %w: %s belongs to %s; name a topic of its own for this cluster in "+
+			"ingest.kafka.topic, or set ingest.kafka.foreign_topic to share or take_over", ErrRefused, c.cfg.Topic, stranger)
+	}
+	if bucketErr != nil {
+		return nil
+	}
+	if began == nil {
+		began = &origin{Topic: c.cfg.Topic, Starts: a.starts, Upgraded: isUpgraded}
+		began.IsShared = stranger != "" && c.cfg.ForeignTopic == foreignShare
+		if isUpgraded || (c.cfg.ForeignTopic == foreignTakeOver && (isOwn || !isClaimed)) {
+			began.Starts = continueAt(a.starts, earlier)
+		}
+	}
+	if err := c.begin(ctx, a.ledger, began, ids); errors.Is(err, ErrRefused) {
+		return err
+	} else if err != nil {
+		c.log.Warn("cannot note in the bucket that this cluster uses the Kafka topic, retrying", "err", err)
+	}
+	if (!isOwn && c.cfg.ForeignTopic == foreignShare) || (isOwn && time.Since(a.claimedAt) < keepPeriod) {
+		return nil
+	}
+	a.claimedAt = time.Now()
+	if err := c.commit(ctx, c.ownerGroup(), 0, 0, claim{ids[0], c.in.Label}); err != nil && !IsDenied(err) {
+		return err // a distributor may lack the permission, and leaves the claim to the readers
+	}
+	return nil
+}
+
+// readIdentity returns the origin of the topic and the IDs of the installation. It reads what the ledger lacks. The
+// processes that start an installation together each add an ID, so an unknown ID may be its own.
+func (c *Client) readIdentity(ctx context.Context, l *ledger, owner string) (*origin, []string, error) {
+	ctx, cancel := context.WithTimeout(ctx, bucketTimeout)
+	defer cancel()
+	began, ids := l.identity()
+	if l.sawOtherID.Swap(false) || ids == nil || (owner != "" && !slices.Contains(ids, owner)) {
+		fresh, err := c.in.Bucket.ClusterIDs(ctx)
+		if err != nil {
+			return began, ids, err
+		}
+		ids = fresh
+	}
+	if began != nil {
+		return began, ids, nil
+	}
+	var stored origin
+	found, err := getJSON(ctx, c.in.Bucket, l.originName(), &stored)
+	if found {
+		began = &stored
+		l.setIdentity(began, ids)
+	}
+	return began, ids, err
+}
+
+func (l *ledger) setIdentity(began *origin, ids []string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.origin, l.clusterIDs = began, ids
+}
+
+// judgeEarlier says whose offsets the group without a prefix has. Block-builders of 0.7.0 name no installation, so they
+// count as this one's unless its bucket has no block.
+func (c *Client) judgeEarlier(
+	ctx context.Context, earlier map[int32]commit, hasBucket bool,
+) (isUpgraded bool, stranger string, _ error) {
+	var hasBuilt bool
+	for _, committed := range earlier {
+		_, isTempod := committed.position()
+		isUpgraded, hasBuilt = isUpgraded || isTempod, hasBuilt || committed.offset > 0
+	}
+	switch {
+	case !hasBuilt:
+		return isUpgraded, "", nil
+	case !isUpgraded:
+		return false, "Tempo, whose consumer group " + BuilderGroup + " has offsets in it", nil
+	case !hasBucket:
+		return true, "", nil
+	}
+	hasBlocks, err := c.in.Bucket.HasBlocks(ctx)
+	if err != nil || hasBlocks {
+		return true, "", err
+	}
+	return false, "an installation of tempod 0.7.0 with another bucket", nil
+}
+
+// continueAt returns the offsets of earlier block-builders, and the beginnings of the partitions without one.
+func continueAt(beginnings map[int32]int64, earlier map[int32]commit) map[int32]int64 {
+	starts := map[int32]int64{}
+	maps.Copy(starts, beginnings)
+	for id, committed := range earlier {
+		starts[id] = committed.offset
+	}
+	return starts
+}
+
+// begin settles the topics that the installation has used before, and notes this one, before any span is written.
+func (c *Client) begin(ctx context.Context, l *ledger, began *origin, ids []string) error {
+	ctx, cancel := context.WithTimeout(ctx, bucketTimeout)
+	defer cancel()
+	stored, _ := l.identity()
+	if stored != nil {
+		l.setIdentity(stored, ids)
+	}
+	if stored != nil && c.hasBegun == l {
+		return nil
+	}
+	wasReplaced, err := c.syncOpen(ctx, l, c.writes(), false)
+	if err != nil {
+		return err
+	}
+	if stored == nil {
+		if wasReplaced {
+			began.ReplacedAt = time.Now().Unix()
+		}
+		if err := putJSON(ctx, c.in.Bucket, l.originName(), began); err != nil {
+			return err
+		}
+		l.setIdentity(began, ids)
+	}
+	c.hasBegun = l
+	return nil
+}
+
+// writes reports whether this process may write spans to the topic.
+func (c *Client) writes() bool { return c.in.IsWriter && c.in.InUse() }
