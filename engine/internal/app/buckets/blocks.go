@@ -82,10 +82,7 @@ func (b Blocks) Deleted(ctx context.Context, tenantID, version string) (func(sou
 // BlockTimes returns pairs of a start and an end that cover the spans in the blocks of a tenant.
 func (s *Storage) BlockTimes(tenantID string) (times []int64) {
 	for _, m := range s.Catalog.Blocks(tenantID) {
-		if len(m.Ranges) == 0 {
-			times = append(times, m.Start.UnixNano(), m.End.UnixNano())
-		}
-		for _, r := range m.Ranges {
+		for _, r := range m.Times() {
 			times = append(times, r.Start, r.End)
 		}
 	}

@@ -206,7 +206,7 @@ func (p *Plan) choose(s *eval.Scan, in eval.Spansets) ([]foundTrace, *eval.Trace
 	found := make([]foundTrace, 0, traces.Count())
 	for t, ok := traces.Next(0); ok; t, ok = traces.Next(t + 1) {
 		f := foundTrace{number: t, start: sum.Start(t), end: sum.End(t)}
-		if p.inRange(f.start, f.end) {
+		if p.inRange(cmp.Or(f.start, f.end), f.end) { // a trace without a start lies at its end
 			found = append(found, f)
 		}
 	}

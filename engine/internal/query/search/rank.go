@@ -179,7 +179,8 @@ func (r *ranking) add(traces []dedup.TimedTrace, u *dedup.Unit) {
 	var found []ranked
 	for _, t := range traces {
 		at := Position{r.order().key(t.Start, t.End), t.ID}
-		if at.Key <= worst && r.p.inRange(t.Start, t.End) && (req.After == nil || at.compare(*req.After) > 0) {
+		if at.Key <= worst && r.p.inRange(cmp.Or(t.Start, t.End), t.End) &&
+			(req.After == nil || at.compare(*req.After) > 0) {
 			found = append(found, ranked{at, u})
 		}
 	}

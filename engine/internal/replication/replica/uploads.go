@@ -28,11 +28,8 @@ type uploads map[string]map[block.ID]*upload
 
 func uploadOf(m *block.Meta) upload {
 	u := upload{Tenant: m.Tenant, ID: m.ID}
-	for _, r := range m.Ranges {
+	for _, r := range m.Times() {
 		u.Times = append(u.Times, [2]int64{r.Start, r.End})
-	}
-	if u.Times == nil {
-		u.Times = [][2]int64{{m.Start.UnixNano(), m.End.UnixNano()}}
 	}
 	return u
 }

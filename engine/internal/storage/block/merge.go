@@ -60,7 +60,7 @@ func (w *Writer) Merge(ctx context.Context, dir string, inputs []*Block, o Merge
 			meta.Received = received
 		}
 	}
-	meta.Ranges = mergedRanges(inputs)
+	meta.Ranges, meta.LongSpans = mergedRanges(inputs)
 	out, err := w.create(dir, meta)
 	if err != nil {
 		return nil, err

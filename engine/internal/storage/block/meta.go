@@ -54,6 +54,9 @@ type Meta struct {
 	End   time.Time `json:"end"`
 	// Ranges are the parts of [Start, End] that have spans, ascending. It is empty if there are no long gaps.
 	Ranges []TimeRange `json:"time_ranges,omitempty"`
+	// LongSpans covers the spans that reach into the gaps of Ranges. It is zero if there are none, and nil without
+	// Ranges and in blocks of earlier releases.
+	LongSpans *TimeRange `json:"long_spans,omitempty"`
 	// Created is the time at which the block was written.
 	Created time.Time `json:"created"`
 	// Received is the time at which the last span reached a replica or block-builder, zero if unknown.

@@ -65,7 +65,7 @@ func (w *Writer) seal(out *output, c *Columns, known *FieldSet) (*Meta, error) {
 	if err := w.sealContent(out, c, rows); err != nil {
 		return nil, err
 	}
-	out.meta.Ranges = spanRanges(c, w.sorter.rowMap)
+	out.meta.Ranges, out.meta.LongSpans = spanRanges(c, w.sorter.rowMap)
 	if err := out.addGroups(&w.stripe, w.derived.groups(cuts)); err != nil {
 		return nil, err
 	}

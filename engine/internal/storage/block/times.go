@@ -19,8 +19,8 @@ const (
 	minGap = uint64(time.Hour)
 	// maxRanges bounds [Meta.Ranges]; the shortest gaps are closed.
 	maxRanges = 16
-	// maxDuration is the longest plausible span. A longer one has a missing or wrong time, and occupies only its
-	// start and its end.
+	// maxDuration is the longest plausible span. A longer one often has a missing or wrong time. So only its start and
+	// its end are in [Meta.Ranges], by which blocks are merged and summarized, and the rest is in [Meta.LongSpans].
 	maxDuration = int64(30 * 24 * time.Hour)
 )
 
@@ -60,12 +60,51 @@ func (m *Meta) Within(start, end int64) *Meta {
 		return m
 	}
 	touched := slices.DeleteFunc(slices.Clone(m.Ranges), outside)
+	if long := m.longSpans(); long != (TimeRange{}) && !outside(long) {
+		touched = append(touched, TimeRange{max(long.Start, start), min(long.End, cmp.Or(end, long.End))})
+	}
 	if len(touched) == 0 {
 		return nil
 	}
+	all := touched[0]
+	for _, r := range touched {
+		all = TimeRange{min(all.Start, r.Start), max(all.End, r.End)}
+	}
 	part := *m
-	part.Start, part.End = time.Unix(0, touched[0].Start).UTC(), time.Unix(0, touched[len(touched)-1].End).UTC()
+	part.Start, part.End = time.Unix(0, all.Start).UTC(), time.Unix(0, all.End).UTC()
 	return &part
+}
+
+// longSpans returns a range that covers the spans which reach into the gaps of Ranges, or the zero value. In a block of
+// an earlier release, any two ranges that are far enough apart may be the ends of such a span.
+func (m *Meta) longSpans() TimeRange {
+	if m.LongSpans != nil {
+		return *m.LongSpans
+	}
+	first := slices.IndexFunc(m.Ranges, func(r TimeRange) bool { return r.End > 0 })
+	if first < 0 || m.End.UnixNano()-max(m.Ranges[first].Start, 0) <= maxDuration {
+		return TimeRange{}
+	}
+	return TimeRange{m.Ranges[first].Start, m.End.UnixNano()}
+}
+
+// Times returns ranges that cover all spans from their start to their end. They may overlap.
+func (m *Meta) Times() []TimeRange {
+	if len(m.Ranges) == 0 {
+		return []TimeRange{m.bounds()}
+	}
+	if long := m.longSpans(); long != (TimeRange{}) {
+		return append(slices.Clip(m.Ranges), long)
+	}
+	return m.Ranges
+}
+
+// with returns the smallest range that covers two ranges. The zero value is empty.
+func (r TimeRange) with(other TimeRange) TimeRange {
+	if r == (TimeRange{}) || other == (TimeRange{}) {
+		return cmp.Or(r, other)
+	}
+	return TimeRange{min(r.Start, other.Start), max(r.End, other.End)}
 }
 
 func (m *Meta) bounds() TimeRange { return TimeRange{m.Start.UnixNano(), m.End.UnixNano()} }
@@ -87,9 +126,10 @@ func appendRange(list []TimeRange, r TimeRange) []TimeRange {
 	return append(list, r)
 }
 
-// spanRanges returns [Meta.Ranges] for the rows that are not dropped.
-func spanRanges(c *Columns, rowMap []uint32) []TimeRange {
+// spanRanges returns [Meta.Ranges] and [Meta.LongSpans] for the rows that are not dropped.
+func spanRanges(c *Columns, rowMap []uint32) ([]TimeRange, *TimeRange) {
 	var list []TimeRange
+	var long TimeRange
 	for row, duration := range c.Fixed[ColDuration].Ints {
 		if rowMap[row] == dropped {
 			continue
@@ -97,23 +137,35 @@ func spanRanges(c *Columns, rowMap []uint32) []TimeRange {
 		start := c.Start[row]
 		end := columnar.SpanEnd(start, duration)
 		if duration > maxDuration {
+			if start > 0 { // a span without a start lies at its end
+				long = long.with(TimeRange{start, end})
+			}
 			list, start = appendRange(list, TimeRange{start, start}), end
 		}
 		list = appendRange(list, TimeRange{start, end})
 	}
-	return joinRanges(list)
+	return withGaps(joinRanges(list), long)
 }
 
-// mergedRanges returns [Meta.Ranges] for the spans of several blocks.
-func mergedRanges(inputs []*Block) []TimeRange {
+// mergedRanges is spanRanges for the spans of several blocks.
+func mergedRanges(inputs []*Block) ([]TimeRange, *TimeRange) {
 	var list []TimeRange
+	var long TimeRange
 	for _, in := range inputs {
-		list = append(list, in.meta.Ranges...)
+		list, long = append(list, in.meta.Ranges...), long.with(in.meta.longSpans())
 		if len(in.meta.Ranges) == 0 && (in.meta.Spans > 0 || in.meta.Settled) {
 			list = append(list, in.meta.bounds())
 		}
 	}
-	return joinRanges(list)
+	return withGaps(joinRanges(list), long)
+}
+
+// withGaps leaves the long spans out unless there are ranges, because the bounds of the block cover them.
+func withGaps(ranges []TimeRange, long TimeRange) ([]TimeRange, *TimeRange) {
+	if ranges == nil {
+		return nil, nil
+	}
+	return ranges, &long
 }
 
 // joinRanges returns 2 to maxRanges ascending ranges that cover the list, or nil if one range does.

@@ -241,7 +241,7 @@ func TestOddTimesHarmNoOtherSpan(t *testing.T) {
 		first := sealed(t, dir, headOf(t, [][]byte{spans.Append(nil)}).cols, block.WriterOptions{})
 		for _, b := range []*block.Block{first, mergeAll(t, dir, []*block.Block{first}, 0)} {
 			m := *b.Meta()
-			for at, want := range map[uint64]bool{now - day: false, now: true, now + day: false} {
+			for at, want := range map[uint64]bool{now - day: false, now: true, now + day: name == "endless"} {
 				if got := m.Within(int64(at), int64(at)+1e9) != nil; got != want {
 					t.Errorf("%s: a query at %d opens the block: %v, want %v", name, at, got, want)
 				}
@@ -251,6 +251,26 @@ func TestOddTimesHarmNoOtherSpan(t *testing.T) {
 			}
 			if got := searchAll(t, b).Traces[0].Start; got != int64(now) {
 				t.Errorf("%s: the trace starts at %d, want %d", name, got, now)
+			}
+		}
+	}
+}
+
+func TestLongSpanIsFoundInItsMiddle(t *testing.T) {
+	const now, day = int64(1_800_000_000e9), int64(24 * time.Hour)
+	var spans trace.Builder
+	spans.AddSpan(&trace.Span{TraceID: trace.ID{1}, SpanID: trace.SpanID{1}, Start: uint64(now - 40*day), End: uint64(now)})
+	spans.AddSpan(&trace.Span{TraceID: trace.ID{2}, SpanID: trace.SpanID{1}, Start: uint64(day), End: uint64(day)})
+	dir := t.TempDir()
+	first := sealed(t, dir, headOf(t, [][]byte{spans.Append(nil)}).cols, block.WriterOptions{})
+	earlier := *first.Meta()
+	earlier.LongSpans = nil
+	for name, m := range map[string]*block.Meta{
+		"new": first.Meta(), "merged": mergeAll(t, dir, []*block.Block{first}, 0).Meta(), "of 0.7.0": &earlier,
+	} {
+		for age, want := range map[int64]bool{20: true, 50: m == &earlier} {
+			if got := m.Within(now-age*day, now-age*day+1) != nil; got != want {
+				t.Errorf("a query of %d days ago opens the %s block: %t, want %t", age, name, got, want)
 			}
 		}
 	}

@@ -44,6 +44,7 @@ func Rewrite(ctx context.Context, b bucket.Bucket, job Job, without []trace.ID, 
 	}
 	// With the times of its input, the output hides it in every query and does not expire before it.
 	m.Start, m.End, m.Ranges, m.Received = in.Start, in.End, in.Ranges, in.Received
+	m.LongSpans = in.LongSpans
 	m.Level, m.Replaces = in.Level+1, job.Replaces
 	return m, nil
 }

@@ -127,6 +127,7 @@ func (c *comparison) trim(ctx context.Context, in *block.Block, scratch *copies)
 	}
 	whole := in.Meta()
 	m.Start, m.End, m.Ranges, m.Received, m.Level = whole.Start, whole.End, whole.Ranges, whole.Received, whole.Level
+	m.LongSpans = whole.LongSpans
 	m.Settled = true
 	return block.Open(ctx, scratch, m.Tenant, m.ID, block.OpenOptions{Meta: m, Cache: block.NewCache(inputCache)})
 }
