@@ -106,7 +106,7 @@ func TestWithService(t *testing.T) {
 func TestScopeFindsTheSpansOfItsRow(t *testing.T) {
 	for scope, want := range map[Scope]string{
 		{Service: "shop", Operation: "nil"}: `{ resource.service.name = "shop" && name = "nil" }`,
-		{Service: "nil"}:                    `{ (resource.service.name = "nil" || resource.service.name = nil) }`,
+		{Service: "nil"}:                    `{ (resource.service.name = "nil" || !(resource.service.name != nil)) }`,
 	} {
 		if got := scope.Filter(); got != want {
 			t.Errorf("%+v: got %s, want %s", scope, got, want)

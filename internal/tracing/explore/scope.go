@@ -39,7 +39,7 @@ func hasLabel(attribute, label string) string {
 	}
 	condition := attribute + " = " + strconv.Quote(label)
 	if label == missingValue.Str && attribute == serviceAttribute { // a span always has a name
-		return "(" + condition + " || " + attribute + " = nil)"
+		return "(" + condition + " || !(" + attribute + " != nil))" // TraceQL refuses "= nil" for this attribute
 	}
 	raw := escapes.ReplaceAllStringFunc(label, func(escape string) string {
 		character, _ := strconv.Unquote(`"` + escape + `"`) // an invalid one fails the comparison below

@@ -10,6 +10,7 @@ import (
 )
 
 // Line escapes the characters that could control a terminal, reorder text or forge lines, as in `\x1b` and `\u202e`.
+// It keeps the joiners that Persian and Indic words and emoji are written with.
 func Line(s string) string { return escape(s, "") }
 
 // Text is [Line] for text that keeps its line ends and tabs, such as a stack trace.
@@ -23,17 +24,23 @@ func escape(s, kept string) string {
 		return s
 	}
 	var b strings.Builder
-	for len(s) > 0 {
+	for before := rune(0); len(s) > 0; {
 		r, size := utf8.DecodeRuneInString(s)
-		if unsafe(r) {
+		if unsafe(r) && !joins(before, r) {
 			quoted := strconv.Quote(s[:size])
 			b.WriteString(quoted[1 : len(quoted)-1])
 		} else {
 			b.WriteRune(r)
 		}
-		s = s[size:]
+		before, s = r, s[size:]
 	}
 	return b.String()
+}
+
+// joins reports whether a character is a joiner that has an effect. After ASCII it would only hide in a name.
+func joins(before, r rune) bool {
+	return unicode.Is(unicode.Join_Control, r) && before > unicode.MaxASCII && before != utf8.RuneError &&
+		unicode.IsGraphic(before)
 }
 
 func isPlainASCII(s string) bool {

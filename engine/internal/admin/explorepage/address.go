@@ -10,7 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/internal/support/humanize"
 	"github.com/ringctl/ringctl/internal/tracing/explore"
 )
@@ -61,15 +60,12 @@ func parseAddress(values url.Values, now time.Time) (*address, error) {
 	return a, nil
 }
 
-// routeSearch chooses the view for the text of the search field: a trace ID, a metrics query or a search.
+// routeSearch chooses the view for the text of the search field: a metrics query, or else a search.
 func (a *address) routeSearch() {
 	if a.View() != "traces" && a.View() != "metrics" {
 		return
 	}
-	text := strings.TrimSpace(a.Get("q"))
-	if id, err := trace.ParseID(text); err == nil && len(text) >= 16 { // a shorter one may be a name, such as "db"
-		a.set("view", "trace", "id", id.String(), "q", "")
-	} else if explore.IsMetrics(text) {
+	if explore.IsMetrics(strings.TrimSpace(a.Get("q"))) {
 		a.set("view", "metrics")
 	} else {
 		a.set("view", "traces")

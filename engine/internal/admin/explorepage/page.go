@@ -130,6 +130,9 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		host: r.Host, Tenant: r.Header.Get(localapi.TenantHeader)}
 	var err error
 	v.address, err = parseAddress(r.URL.Query(), time.Now().Add(time.Second).Truncate(time.Second))
+	if v.Tenants && v.Get("tenant") == "" { // a token has chosen it, and the reader of a link may have another token
+		v.set("tenant", v.Tenant)
+	}
 	if err == nil {
 		err = v.routeName(r.Context())
 	}

@@ -4,11 +4,8 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"regexp"
-	"strconv"
 	"strings"
 
-	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/internal/spans/traceql"
 	"github.com/ringctl/ringctl/internal/support/humanize"
 	"github.com/ringctl/ringctl/internal/tracing/explore"
@@ -31,42 +28,6 @@ type traceList struct {
 	// Order is "" if the query has its own.
 	Order string
 }
-
-// routeName handles a text in the search field that is no query. The name of a service opens that service, a part of
-// one filters the list of services, and any other text finds the spans that have it in their name.
-func (v *view) routeName(ctx context.Context) error {
-	const listedServices = 5000
-	text := strings.TrimSpace(v.Get("q"))
-	if v.View() != "traces" || text == "" || looksLikeQuery.MatchString(text) {
-		return nil
-	}
-	var services *explore.TagList
-	err := v.withinLimit(func(r explore.Range) (err error) {
-		services, err = explore.Tags(ctx, v.placed(), explore.TagsRequest{Attribute: "resource.service.name", Range: r,
-			Limit: listedServices})
-		return err
-	})
-	if err != nil {
-		return err
-	}
-	v.set("q", "{ name =~ "+strconv.Quote("(?i).*"+regexp.QuoteMeta(text)+".*")+" }")
-	if id, err := trace.ParseID(text); err == nil {
-		v.set("view", "trace", "id", id.String(), "q", "")
-	}
-	for _, service := range services.Tags {
-		if strings.EqualFold(service.Text, text) {
-			v.set("view", "", "q", "", "id", "", "filter", "", "service", service.Text)
-			break
-		}
-		if v.Get("id") == "" && strings.Contains(strings.ToLower(service.Text), strings.ToLower(text)) {
-			v.set("view", "", "q", "", "filter", text)
-		}
-	}
-	return nil
-}
-
-// looksLikeQuery matches what is or wants to be TraceQL. A route such as /users/{id} is a name.
-var looksLikeQuery = regexp.MustCompile(`(^|[^/])\{|[=<>~|(]| (?i:like) `)
 
 // loadTraces follows traces by repeating the search for the newest. So it keeps no state, and late traces appear in
 // their place.

@@ -291,5 +291,9 @@ document.addEventListener('go', (event) => go(/** @type {CustomEvent<string>} */
 addEventListener('popstate', () => load(false));
 history.scrollRestoration = 'manual';
 const lastTenant = sessionStorage.getItem(tenantKey); // the links of the other pages have none
-if (lastTenant && !location.search) history.replaceState(null, '', `?${new URLSearchParams({ tenant: lastTenant })}`);
+const firstParams = new URLSearchParams(location.search);
+if (lastTenant && !firstParams.has('tenant')) {
+  firstParams.set('tenant', lastTenant);
+  history.replaceState(null, '', `?${firstParams}`);
+}
 load(false);
