@@ -86,7 +86,7 @@ func (n *Nester) index(ids []uint64, kinds []uint8) {
 		case kinds[i] == kindServer && kinds[owner-1] == kindClient:
 			n.slots[at] = uint32(i) + 1
 			n.share(id, int32(owner-1))
-		case kinds[i] == kindClient && kinds[owner-1] == kindServer:
+		case kinds[i] == kindClient && kinds[owner-1] != kindClient: // the server may also come later
 			n.share(id, int32(i))
 		case kinds[i] == kindServer && kinds[owner-1] == kindServer && n.service != nil:
 			n.addServer(int32(owner - 1))
