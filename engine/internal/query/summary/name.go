@@ -28,7 +28,11 @@ type Name struct {
 const (
 	hasNames     = 1 << 16 // series differ by the names of their spans
 	wholeWeights = 1 << 17 // no sampling weight has a fraction
+	hasFarTwins  = 1 << 18 // see [FarTwins]
 )
+
+// HasFarTwins reports whether the summary answers no test for roots; see [FarTwins].
+func (n Name) HasFarTwins() bool { return n.contents&hasFarTwins != 0 }
 
 // String returns the name of the object below the folder of its tenant.
 func (n Name) String() string {

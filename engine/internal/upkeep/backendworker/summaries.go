@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/bucket"
@@ -34,6 +35,7 @@ type summaryState struct {
 	checked map[summary.Name]summaryCheck
 	failed  map[summary.Hour]summaryCheck
 	late    map[summary.Hour]*lateSpans
+	twins   map[summary.Hour]bool // for which the build of any hour has found far twins
 }
 
 // summaryCheck has the digest of the blocks of an hour, and the time of the last check or of the next attempt.
@@ -65,7 +67,7 @@ func (w *Worker) summarize(ctx context.Context) (more bool, err error) {
 		}
 		w.summaries[t] = cmp.Or(before[t], &summaryState{
 			map[block.ID]summary.Extent{}, map[summary.Name]summaryCheck{}, map[summary.Hour]summaryCheck{},
-			map[summary.Hour]*lateSpans{},
+			map[summary.Hour]*lateSpans{}, map[summary.Hour]bool{},
 		})
 		s := &summarizer{summaryState: w.summaries[t], w: w, tenant: t, now: w.cfg.Now(), verifies: verifies}
 		failure := s.run(ctx)
@@ -89,6 +91,9 @@ type summarizer struct {
 	cache  *block.Cache
 	reads  bucket.Bucket
 
+	visible []*block.Meta
+	stored  []string // names of the summaries
+
 	verifies      bool // no summary was read only to check it in this cycle
 	changed, more bool
 }
@@ -100,6 +105,7 @@ func (s *summarizer) run(ctx context.Context) error {
 	}
 	rules, merges := s.w.tenantConfig(s.tenant)
 	visible := h.Visible()
+	s.visible, s.stored = visible, h.Summaries
 	hours := blocksByHour(s.now, visible, rules)
 	s.forget(visible, hours)
 	errs := []error{s.removeOutdated(ctx, h.Summaries, hours)}
@@ -136,6 +142,7 @@ func (s *summarizer) forget(visible []*block.Meta, hours map[summary.Hour]*hourB
 	}
 	s.extents = extents
 	maps.DeleteFunc(s.failed, func(h summary.Hour, _ summaryCheck) bool { return hours[h] == nil })
+	maps.DeleteFunc(s.twins, func(h summary.Hour, _ bool) bool { return hours[h] == nil })
 	maps.DeleteFunc(s.late, func(h summary.Hour, _ *lateSpans) bool { return hours[h] == nil })
 	maps.DeleteFunc(s.checked, func(n summary.Name, _ summaryCheck) bool { return !hours[n.Hour].has(n.Host) })
 }
@@ -220,11 +227,7 @@ func (s *summarizer) open(ctx context.Context, m *block.Meta, h summary.Hour) (s
 	if known && !extent.Hours.Has(h) {
 		return summary.Block{ID: m.ID, Extent: extent}, nil
 	}
-	if s.cache == nil {
-		s.cache, s.reads = block.NewCache(summaryCache), s.w.backgroundReads()
-	}
-	options := block.OpenOptions{FewReads: s.w.cfg.Reads != nil, Cache: s.cache}
-	source, err := block.Open(ctx, s.reads, m.Tenant, m.ID, options)
+	source, err := s.openBlock(ctx, m)
 	if err == nil && !known {
 		extent, err = summary.Survey(ctx, source.Segments())
 	}
@@ -233,6 +236,13 @@ func (s *summarizer) open(ctx context.Context, m *block.Meta, h summary.Hour) (s
 	}
 	s.extents[m.ID] = extent
 	return summary.Block{ID: m.ID, Extent: extent, Source: source}, nil
+}
+
+func (s *summarizer) openBlock(ctx context.Context, m *block.Meta) (*block.Block, error) {
+	if s.cache == nil {
+		s.cache, s.reads = block.NewCache(summaryCache), s.w.backgroundReads()
+	}
+	return block.Open(ctx, s.reads, m.Tenant, m.ID, block.OpenOptions{FewReads: s.w.cfg.Reads != nil, Cache: s.cache})
 }
 
 func (s *summarizer) build(ctx context.Context, b *hourBlocks) (err error) {
@@ -245,6 +255,10 @@ func (s *summarizer) build(ctx context.Context, b *hourBlocks) (err error) {
 		}
 		size, spans = size+m.Bytes(), spans+m.Spans
 	}
+	if err := s.findFarTwins(ctx, b, inputs); err != nil {
+		return err
+	}
+	inputs[0].FarTwins = s.twins[b.hour]
 	name, data, err := summary.Build(ctx, b.hour, inputs, func(n int64) int {
 		return int(min(max(size/spans*n/summaryShare, smallSummary), maxSummary))
 	}, pause.Point)
@@ -256,6 +270,7 @@ func (s *summarizer) build(ctx context.Context, b *hourBlocks) (err error) {
 		return err
 	}
 	s.checked[name] = summaryCheck{name.Blocks, s.now}
+	s.stored = append(slices.Clip(s.stored), name.String())
 	s.w.log.Info("built a summary", "tenant", s.tenant, "hour", time.Unix(0, b.hour.Start()).UTC(),
 		"blocks", len(inputs), "bytes", len(data), "took", time.Since(began).Round(time.Millisecond))
 	return nil
