@@ -89,7 +89,7 @@ func TestTraceOfAnAnswer(t *testing.T) {
 // Replicas whose token ranges form the whole ring return every span once.
 func TestTokenRanges(t *testing.T) {
 	otlp := querytest.Random(3, 40)
-	all := canonical(find(t, []columnar.Source{memory(t, otlp...)}, search.Request{Query: "{ } | count() > 2", Limit: 1000}))
+	all := querytest.Canonical(find(t, []columnar.Source{memory(t, otlp...)}, search.Request{Query: "{ } | count() > 2", Limit: 1000}))
 	r := rand.New(rand.NewSource(1))
 	cuts := []uint32{0, r.Uint32() / 2, 1<<31 + r.Uint32()/2}
 	sum := &search.Result{}
@@ -110,7 +110,7 @@ func TestTokenRanges(t *testing.T) {
 			spans += s.Values[0]
 		}
 	}
-	if got := canonical(sum); got != all {
+	if got := querytest.Canonical(sum); got != all {
 		t.Errorf("got\n%s\nwant\n%s", got, all)
 	}
 	if want := float64(memory(t, otlp...).Info().Rows); spans != want {
@@ -356,7 +356,7 @@ func TestFindTrace(t *testing.T) {
 			t.Fatal(err, partial)
 		}
 		all := find(t, []columnar.Source{memory(t, got)}, search.Request{Query: "{ }"})
-		if text := canonical(all); text != "2: 11 12 13 14" {
+		if text := querytest.Canonical(all); text != "2: 11 12 13 14" {
 			t.Errorf("layout %d: %s", seed, text)
 		}
 		if got, _, err := search.LookUp(t.Context(), src, trace.ID{15: 99}); err != nil || len(got) > 0 {
@@ -373,7 +373,7 @@ func TestUnitsInParallel(t *testing.T) {
 		src = append(src, spread(t, r, querytest.Random(seed, 20))...)
 	}
 	req := search.Request{Query: `{ .a != nil } >> { resource.service.name =~ "c.*" } | count() > 0`, Limit: 1000}
-	want := canonical(find(t, src, req))
+	want := querytest.Canonical(find(t, src, req))
 	p, err := search.Prepare(req)
 	if err != nil {
 		t.Fatal(err)
@@ -397,7 +397,7 @@ func TestUnitsInParallel(t *testing.T) {
 	for range units {
 		p.Merge(sum, <-parts)
 	}
-	if got := canonical(sum); got != want {
+	if got := querytest.Canonical(sum); got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
 }

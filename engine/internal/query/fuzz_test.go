@@ -52,8 +52,8 @@ func FuzzQuery(f *testing.F) {
 			return
 		}
 		want, err := reference.Search(q)
-		if err == nil && want != canonical(res) {
-			t.Errorf("%s\nwant\n%s\ngot\n%s", text, want, canonical(res))
+		if err == nil && want != querytest.Canonical(res) {
+			t.Errorf("%s\nwant\n%s\ngot\n%s", text, want, querytest.Canonical(res))
 		}
 		sum := &search.Result{}
 		for _, ids := range [...]dedup.IDRange{{Last: trace.ID{15: 2}}, {First: trace.ID{15: 3}, Last: trace.ID{0: 1}}} {
@@ -64,8 +64,8 @@ func FuzzQuery(f *testing.F) {
 			}
 			sum.Merge(part, 100, 0)
 		}
-		if err == nil && want != canonical(sum) {
-			t.Errorf("%s, apart\nwant\n%s\ngot\n%s", text, want, canonical(sum))
+		if err == nil && want != querytest.Canonical(sum) {
+			t.Errorf("%s, apart\nwant\n%s\ngot\n%s", text, want, querytest.Canonical(sum))
 		}
 	})
 }

@@ -37,7 +37,7 @@ func TestOperatorsOnGroupsAgainstReference(t *testing.T) {
 			if err != nil || ofReference != nil {
 				t.Fatal(seed, text, err, ofReference)
 			}
-			if got := canonical(found); got != want {
+			if got := querytest.Canonical(found); got != want {
 				t.Fatalf("seed %d: %s: got\n%s\nwant\n%s", seed, text, got, want)
 			}
 			hits += min(len(found.Traces), 1)

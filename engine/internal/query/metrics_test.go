@@ -19,7 +19,7 @@ import (
 func seriesText(s *metrics.Series) string {
 	var parts []string
 	for _, a := range s.Labels {
-		parts = append(parts, a.Key+"="+showValue(a.Value))
+		parts = append(parts, a.Key+"="+querytest.ShowValue(a.Value))
 	}
 	return strings.Join(parts, " ")
 }
@@ -59,7 +59,7 @@ func TestMetricsAgainstReference(t *testing.T) {
 	points := 0
 	for seed := range testsize.Of(int64(30)) {
 		r := rand.New(rand.NewSource(seed))
-		otlp := querytest.Random(seed, 30)
+		otlp := querytest.Traces(seed, 30)
 		reference, err := querytest.NewReference(otlp)
 		if err != nil {
 			t.Fatal(err)

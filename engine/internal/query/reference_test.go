@@ -1,11 +1,8 @@
 package query_test
 
 import (
-	"encoding/binary"
 	"fmt"
 	"math/rand"
-	"sort"
-	"strings"
 	"testing"
 
 	"github.com/ringctl/ringctl/engine/internal/columnar"
@@ -32,51 +29,6 @@ func memory(t testing.TB, otlp ...[]byte) *querytest.Memory {
 		t.Fatal(err)
 	}
 	return m
-}
-
-// canonical formats the result of a search like Reference.Search.
-func canonical(r *search.Result) string {
-	var lines []string
-	for _, t := range r.Traces {
-		for _, set := range t.Sets {
-			var attrs []string
-			for _, a := range set.Attrs {
-				attrs = append(attrs, a.Key+"="+showValue(a.Value))
-			}
-			var ids []uint64
-			for _, s := range set.Spans {
-				ids = append(ids, binary.BigEndian.Uint64(s.ID[:]))
-			}
-			lines = append(lines, querytest.Line(t.ID.String(), attrs, ids))
-		}
-	}
-	sort.Strings(lines)
-	return strings.Join(lines, "\n")
-}
-
-func showValue(v trace.Value) string {
-	switch v.Kind {
-	case trace.KindString:
-		return string(v.Bytes)
-	case trace.KindInt:
-		return fmt.Sprint(v.Int)
-	case trace.KindDouble:
-		return fmt.Sprint(v.Float())
-	case trace.KindBool:
-		return fmt.Sprint(v.Bool())
-	case trace.KindArray:
-		var parts []string
-		for e, err := range v.Elements() {
-			if err != nil {
-				return err.Error()
-			}
-			parts = append(parts, showValue(e))
-		}
-		return "[" + strings.Join(parts, ",") + "]"
-	case trace.KindEmpty:
-		return "nil"
-	}
-	return "?"
 }
 
 // spread distributes the messages, and copies of some spans, to several sources with different encodings.
@@ -186,7 +138,7 @@ func TestSearchAgainstReference(t *testing.T) {
 	hits, unsupported := 0, 0
 	for seed := range testsize.Of(int64(25)) {
 		r := rand.New(rand.NewSource(seed))
-		otlp := querytest.Random(seed, 30)
+		otlp := querytest.Traces(seed, 30)
 		reference, err := querytest.NewReference(otlp)
 		if err != nil {
 			t.Fatal(err)
@@ -216,7 +168,7 @@ func TestSearchAgainstReference(t *testing.T) {
 			if len(res.Partial) > 0 {
 				t.Fatalf("seed %d: %s: %v", seed, text, res.Partial)
 			}
-			if got := canonical(res); got != want {
+			if got := querytest.Canonical(res); got != want {
 				t.Fatalf("seed %d, %d sources: %s\nwant\n%s\ngot\n%s", seed, len(sources), text, want, got)
 			}
 			if want != "" {

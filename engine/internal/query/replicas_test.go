@@ -63,12 +63,12 @@ func TestSharesAddUp(t *testing.T) {
 		r := rand.New(rand.NewSource(seed))
 		sources := spread(t, r, querytest.Random(seed, 40))
 		text := "{ .a != nil } | by(name) | count() > 0"
-		want := canonical(find(t, sources, search.Request{Query: text, Limit: 1000}))
+		want := querytest.Canonical(find(t, sources, search.Request{Query: text, Limit: 1000}))
 		sum := &search.Result{}
 		for _, ids := range dedup.DivideStoredIDs(1+r.Intn(6), nil) {
 			sum.Merge(find(t, sources, search.Request{Query: text, Limit: 1000, IDs: ids}), 1000, 0)
 		}
-		if got := canonical(sum); got != want || want == "" {
+		if got := querytest.Canonical(sum); got != want || want == "" {
 			t.Errorf("seed %d: got\n%s\nwant\n%s", seed, got, want)
 		}
 	}
@@ -158,7 +158,7 @@ func TestRecentBlocksOfTwoReplicas(t *testing.T) {
 				}
 				sum.Merge(part, 1000, 0)
 			}
-			if got, want := canonical(sum), canonical(all); got != want {
+			if got, want := querytest.Canonical(sum), querytest.Canonical(all); got != want {
 				t.Fatalf("seed %d, rare %v: %s\nwant\n%s\ngot\n%s", seed, rare, text, want, got)
 			}
 			hits += len(all.Traces)

@@ -236,7 +236,7 @@ func (q *Request) Merge(ctx context.Context, sum, part *Response) error {
 	if len(part.Late) > 0 {
 		sum.Late = MergeTimes(sum.Late, part.Late)
 	}
-	sum.Open = OpenTraces{MergeIDs(sum.Open.Held, part.Open.Held), MergeIDs(sum.Open.InBlocks, part.Open.InBlocks)}
+	sum.Open.add(part.Open)
 	switch {
 	case q.TraceID != nil:
 		return sum.mergeTrace(part, q.MaxTraceBytes)

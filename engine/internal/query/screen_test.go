@@ -55,7 +55,7 @@ func TestConditionsOnSplitTracesAgainstReference(t *testing.T) {
 			if err != nil || failed != nil {
 				t.Fatal(text, err, failed)
 			}
-			if got := canonical(found); got != want {
+			if got := querytest.Canonical(found); got != want {
 				t.Fatalf("seed %d: %s: got\n%s\nwant\n%s", seed, text, got, want)
 			}
 		}

@@ -58,7 +58,7 @@ func TestSearchScripts(t *testing.T) {
 			if err != nil {
 				return "error: " + err.Error()
 			}
-			got := canonical(res)
+			got := querytest.Canonical(res)
 			if i > 0 && got != answer {
 				t.Errorf("%s: layout %d: got\n%s\nwant\n%s", q, i, got, answer)
 			}
@@ -131,7 +131,7 @@ func shownText(r *search.Result) string {
 func attrsText(attrs []eval.Attribute) string {
 	text := ""
 	for _, a := range attrs {
-		text += " " + a.Key + "=" + showValue(a.Value)
+		text += " " + a.Key + "=" + querytest.ShowValue(a.Value)
 	}
 	return text
 }

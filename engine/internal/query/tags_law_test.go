@@ -63,8 +63,8 @@ func TestTagsAgainstReference(t *testing.T) {
 	filtered := 0
 	for seed := range testsize.Of(int64(30)) {
 		r := rand.New(rand.NewSource(seed))
-		otlp := querytest.Random(seed, 20)
-		reference, err := querytest.NewReference(otlp)
+		otlp := querytest.Traces(seed, 20)
+		everything, err := querytest.NewReference(otlp)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -84,11 +84,17 @@ func TestTagsAgainstReference(t *testing.T) {
 					continue // not supported: lists everything
 				}
 			}
+			var start, end int64
+			if r.Intn(2) == 0 && (q == nil || !q.NeedsWholeTraces()) { // other spans of a trace may be out of range
+				start = querytest.Epoch + r.Int63n(4*3600e9) - 3*3600e9
+				end = start + r.Int63n(3600e9)
+			}
+			reference := everything.Within(start, end)
 			want, err := reference.Tags(q)
 			if err != nil {
 				t.Fatal(err)
 			}
-			got, err := tags.Keys(ctx, sources, tags.Request{Query: text})
+			got, err := tags.Keys(ctx, sources, tags.Request{Query: text, Start: start, End: end})
 			if err != nil || len(got.Partial) > 0 {
 				t.Fatalf("seed %d: %s: %v, %v", seed, text, err, got.Partial)
 			}
@@ -103,7 +109,7 @@ func TestTagsAgainstReference(t *testing.T) {
 			if want, err = reference.TagValues(q, a); err != nil {
 				t.Fatal(err)
 			}
-			values, err := tags.Values(ctx, sources, tags.ValuesRequest{Tag: tag, Query: text})
+			values, err := tags.Values(ctx, sources, tags.ValuesRequest{Tag: tag, Query: text, Start: start, End: end})
 			if err != nil || len(values.Partial) > 0 {
 				t.Fatalf("seed %d: %s of %s: %v, %v", seed, tag, text, err, values.Partial)
 			}

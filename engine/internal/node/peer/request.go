@@ -106,11 +106,14 @@ func decodeRequest(r *peerpb.QueryRequest) (*query.Request, error) {
 		ViewTime: r.GetViewTime(), Deletions: r.GetDeletions(),
 		MaxTraceBytes: int(r.GetMaxTraceBytes()), Inputs: mapValues(r.GetInputs(), (*peerpb.BlockList).GetIds),
 		OwnBlocks: r.GetOwnBlocks(), Placement: decodePlacement(r.GetPlacement()), Late: decodeLateCheck(r.GetLate()),
-		MayDecline: r.GetMayDecline(), Open: decodeOpenCheck(r.GetOpen()), Disk: r.GetDisk(),
+		MayDecline: r.GetMayDecline(), Disk: r.GetDisk(),
 		TraceShare: trace.Share{Index: r.GetShareIndex(), Of: r.GetShareOf()},
 	}
 	var err error
 	q.Locate, err = cutIDs(r.GetLocate())
+	if err == nil {
+		q.Open, err = decodeOpenCheck(r.GetOpen())
+	}
 	if err != nil {
 		return nil, err
 	}

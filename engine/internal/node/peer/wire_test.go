@@ -51,7 +51,10 @@ func requests() map[string]*query.Request {
 			Search: &search.Request{Query: "{ } >> { }", Tenant: "team-a",
 				RecentBlockTokens: []ring.TokenRange{}}, // none, not all
 			WholeTraces: true, RecentBlocks: []string{"b3"}, BoundaryBlocks: []string{"b4", "b5"},
-			Open:   &query.OpenCheck{Within: query.Times{Start: 1, End: 2}, HeldBefore: 3, BlocksBefore: 4, LeaveOut: true},
+			Open: &query.OpenCheck{
+				Within: query.Times{Start: 1, End: 2}, InBlocks: true, Report: 4, LeaveOut: true,
+				Known: map[uint64][]trace.ID{7: nil, 1 << 63: {{5}}},
+			},
 			Locate: []trace.ID{{1}, {2}},
 		}),
 		"metrics": with(query.Request{Metrics: &metrics.Request{
@@ -67,7 +70,8 @@ func requests() map[string]*query.Request {
 func response(q *query.Request) *query.Response {
 	r := &query.Response{Missing: []gap.Gap{{Text: "block b7: gone"}}, Incomplete: gap.Gap{Text: "not yet"}}
 	r.Declined = []ring.TokenRange{{First: 3, Last: 8}}
-	r.Open = query.OpenTraces{Held: []trace.ID{{1}, {2}}, InBlocks: []trace.ID{{3}}}
+	r.Open = query.OpenTraces{Held: []trace.ID{{1}, {2}}, InBlocks: []trace.ID{{3}}, More: true}
+	r.Open.New = []query.TraceBatch{{Key: 1, Place: 2, InBlock: true, IDs: []trace.ID{{4}}}}
 	if q.Locate != nil {
 		r.Located = map[string][]trace.ID{"b4": q.Locate}
 	}
@@ -78,6 +82,7 @@ func response(q *query.Request) *query.Response {
 	case q.Search != nil:
 		r.Search = &search.Result{Stats: stats, Partial: partial, Traces: []search.Trace{{
 			ID: trace.ID{1, 15: 2}, HasRoot: true, RootService: "cart", RootName: "GET \xff", Start: -5, End: 1 << 60,
+			Unsure: true,
 			Sets: []search.SpanSet{{Matched: 7, Keys: []uint64{5, 1 << 63}, Attrs: []eval.Attribute{{Key: "by", Value: trace.IntValue(-3)}}, Spans: []search.Span{
 				{ID: trace.SpanID{9, 7: 1}, Name: "x", Start: 1, Duration: 2, Attrs: append(labels, eval.Attribute{Key: "f", Value: trace.DoubleValue(0.5)})},
 			}}},

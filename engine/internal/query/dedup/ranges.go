@@ -42,6 +42,21 @@ func ExceptIDs(ranges []IDRange, ids []trace.ID) []IDRange {
 	return out
 }
 
+// CommonIDs returns the ids that are in both lists. The result is never nil.
+func CommonIDs(a, b []IDRange) []IDRange {
+	out, b := []IDRange{}, ascending(b)
+	for _, r := range ascending(a) {
+		for _, o := range rangesFrom(b, r.First) {
+			if compareIDs(o.First, r.Last) > 0 {
+				break
+			}
+			first := slices.MaxFunc([]trace.ID{r.First, o.First}, compareIDs)
+			out = append(out, IDRange{first, slices.MinFunc([]trace.ID{r.Last, o.Last}, compareIDs)})
+		}
+	}
+	return out
+}
+
 func previousID(id trace.ID) trace.ID {
 	for i := len(id) - 1; i >= 0; i-- {
 		id[i]--

@@ -60,7 +60,7 @@ func (q *Query) OpenSummarized(ctx context.Context, ids, summaries []string, thr
 	list = slices.DeleteFunc(list, func(s *summary.Summary) bool { return !needs.Holds(s, isKnown) })
 	q.runSummaries(ctx, untouched(ctx, list, known, q.sources), threads)
 
-	scanned := func(h summary.Hour) bool { // a list of values has those of whole segments, also beyond its range
+	scanned := func(h summary.Hour) bool { // a list of values also has spans that start before its range
 		from, to := needs.Clip(h)
 		return (from < to || q.req.Metrics == nil || h.IsLimit()) && !q.summarized.hours.Has(h)
 	}

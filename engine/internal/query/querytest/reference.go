@@ -10,12 +10,15 @@ import (
 )
 
 // Reference evaluates queries in the simplest way: it visits every span of every trace.
-type Reference struct{ traces []*traceModel }
+type Reference struct {
+	traces     []*traceModel
+	start, end int64 // see Within
+}
 
 // NewReference reads the spans of OTLP messages. Copies of a span count once.
 func NewReference(otlp [][]byte) (*Reference, error) {
 	t, err := load(otlp)
-	return &Reference{t}, err
+	return &Reference{traces: t}, err
 }
 
 // set is a spanset: some spans of one trace with attributes.

@@ -9,6 +9,9 @@ import (
 	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
 
+// Within returns a reference that lists the tags of the spans which overlap a time range. An end of 0 is open.
+func (t *Reference) Within(start, end int64) *Reference { return &Reference{t.traces, start, end} }
+
 // matching returns the spans that a search finds; nil matches all.
 func (t *Reference) matching(q *traceql.Query) ([]*span, error) {
 	var out []*span
@@ -25,7 +28,9 @@ func (t *Reference) matching(q *traceql.Query) ([]*span, error) {
 			out = append(out, s.spans...)
 		}
 	}
-	return out, nil
+	return slices.DeleteFunc(out, func(s *span) bool {
+		return s.start+s.dur < t.start || (t.end != 0 && s.start > t.end)
+	}), nil
 }
 
 // Tags lists the attribute keys of the spans that a search finds (nil: all spans) as "scope key", sorted.

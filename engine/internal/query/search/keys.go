@@ -74,8 +74,8 @@ type keyedSpan struct {
 }
 
 // union returns the spans that are in either list. A span with unknown content counts as the copy of one span with
-// the same key in the other list.
-func union(a, b spanKeys) (keys []uint64, contents []trace.Content) {
+// the same key in the other list. That is a guess, and so is a comparison of hashes among very many spans with one key.
+func union(a, b spanKeys) (keys []uint64, contents []trace.Content, guessed bool) {
 	all := make([]keyedSpan, 0, len(a.keys)+len(b.keys))
 	for list, from := range [...]spanKeys{a, b} {
 		for i, key := range from.keys {
@@ -103,33 +103,39 @@ func union(a, b spanKeys) (keys []uint64, contents []trace.Content) {
 		}
 		withKey[s.list]++
 		withContent[s.list]++
+		if withKey[0] > 0 && withKey[1] > 0 { // unknown contents come last
+			guessed = guessed || s.content == 0 || withKey[0]+withKey[1] > columnar.FewNamesakes
+		}
 		if withKey[s.list] > kept || s.content != 0 && withContent[s.list] > withContent[1-s.list] {
 			keys, contents = append(keys, s.key), append(contents, s.content)
 			kept++
 		}
 	}
-	return keys, contents
+	return keys, contents, guessed
 }
 
-// merge adds the spans of another set, which counts the same ones again only if both have keys.
-func (x *SpanSet) merge(o *SpanSet, spansPerSet int) {
+// merge adds the spans of another set, which counts the same ones again only if both have keys. It reports whether
+// it had to guess, see [union].
+func (x *SpanSet) merge(o *SpanSet, spansPerSet int) (guessed bool) {
 	x.Matched += o.Matched
 	if x.Keys != nil && o.Keys != nil {
-		x.Keys, x.Contents = union(spanKeys{x.Keys, x.Contents}, spanKeys{o.Keys, o.Contents})
+		x.Keys, x.Contents, guessed = union(spanKeys{x.Keys, x.Contents}, spanKeys{o.Keys, o.Contents})
 		x.Matched = len(x.Keys)
 	}
 	x.addSpans(o.Spans, spansPerSet)
+	return guessed
 }
 
 // merge adds the spans of the same service, see [SpanSet.merge].
-func (s *ServiceStats) merge(o *ServiceStats) {
+func (s *ServiceStats) merge(o *ServiceStats) (guessed bool) {
 	s.Spans, s.Errors = s.Spans+o.Spans, s.Errors+o.Errors
 	if s.Keys == nil || o.Keys == nil {
-		return
+		return false
 	}
-	s.Keys, s.Contents = union(spanKeys{s.Keys, s.Contents}, spanKeys{o.Keys, o.Contents})
+	s.Keys, s.Contents, guessed = union(spanKeys{s.Keys, s.Contents}, spanKeys{o.Keys, o.Contents})
 	s.Spans, s.Errors = len(s.Keys), 0
 	for _, key := range s.Keys {
 		s.Errors += int(key & failedKey)
 	}
+	return guessed
 }

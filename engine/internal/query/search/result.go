@@ -95,6 +95,9 @@ type Trace struct {
 	Start, End  int64 // Unix ns
 	Sets        []SpanSet
 	Services    []ServiceStats // sorted by name
+	// Unsure says that a merge could not tell copies from different spans with one ID, or which root is the first. Only
+	// an evaluation of the whole trace in one place is then certain to be right.
+	Unsure bool
 }
 
 // SpanSet is a set of matching spans of one trace.
@@ -209,6 +212,8 @@ func mergeSorted(a, b []Trace) []Trace {
 }
 
 func (t *Trace) merge(o *Trace, spansPerSet int) {
+	rootsDiffer := t.HasRoot && o.HasRoot && (t.RootService != o.RootService || t.RootName != o.RootName)
+	t.Unsure = t.Unsure || o.Unsure || rootsDiffer
 	if o.HasRoot && (!t.HasRoot || o.Start < t.Start) {
 		t.HasRoot, t.RootService, t.RootName = true, o.RootService, o.RootName
 	}
@@ -219,12 +224,12 @@ func (t *Trace) merge(o *Trace, spansPerSet int) {
 			t.Sets = append(t.Sets, set)
 			continue
 		}
-		t.Sets[k].merge(&set, spansPerSet)
+		t.Unsure = t.Sets[k].merge(&set, spansPerSet) || t.Unsure
 	}
 	for _, sv := range o.Services {
 		i := sort.Search(len(t.Services), func(i int) bool { return t.Services[i].Name >= sv.Name })
 		if i < len(t.Services) && t.Services[i].Name == sv.Name {
-			t.Services[i].merge(&sv)
+			t.Unsure = t.Services[i].merge(&sv) || t.Unsure
 			continue
 		}
 		t.Services = append(t.Services, ServiceStats{})

@@ -73,6 +73,8 @@ type collector interface {
 	visit(s *eval.Scan, rows columnar.Bitmap) (done bool, err error)
 	// complete reports whether the segment has nothing new. It neither evaluates the filter nor reads data pages.
 	complete(s *eval.Scan) (bool, error)
+	// rowNeeds returns what visit reads for some rows of a segment.
+	rowNeeds() readplan.Needs
 	// readAhead announces what filtering and visiting the units reads.
 	readAhead(ctx context.Context, f *filter, units []*dedup.Unit) (_ context.Context, end func())
 }
@@ -93,6 +95,8 @@ func (f *filter) each(
 		return nil, err
 	}
 	dedup.SortByBlock(units)
+	ctx, endEdges := f.readEdgesAhead(ctx, c, units)
+	defer endEdges()
 	ctx, end := c.readAhead(ctx, f, units)
 	defer end()
 	var s eval.Scan
@@ -136,29 +140,44 @@ func (f *filter) run(ctx context.Context, u *dedup.Unit, s *eval.Scan, st *eval.
 		return false, err
 	}
 	st.Segments++
-	if f.pipe == nil && s.NearHidden() {
-		return c.visit(s, s.Rows())
-	}
-	if f.pipe == nil {
+	atEdge := !f.covers(s.Info)
+	if f.pipe == nil && !atEdge {
+		if s.NearHidden() || u.Whole() == nil {
+			return c.visit(s, s.Rows())
+		}
 		return c.visit(s, nil)
 	}
-	st.Traces, st.Spans = st.Traces+int64(s.Info.Traces), st.Spans+int64(s.Len)
+	if f.pipe != nil {
+		st.Traces, st.Spans = st.Traces+int64(s.Info.Traces), st.Spans+int64(s.Len)
+	}
 	if complete, err := c.complete(s); err != nil || complete {
 		st.Skipped++
 		return false, err
 	}
+	rows, err := f.matches(s, st)
+	if err == nil && atEdge && !rows.Empty() {
+		rows, err = f.inRange(s, rows)
+	}
+	if err != nil || rows.Empty() {
+		return false, err
+	}
+	return c.visit(s, rows)
+}
+
+// matches returns the rows that pass the filter.
+func (f *filter) matches(s *eval.Scan, st *eval.Stats) (columnar.Bitmap, error) {
+	if f.pipe == nil {
+		return s.Rows(), nil
+	}
 	share, err := f.pipe.Share(s)
 	if err != nil || share == 0 {
 		st.Skipped++
-		return false, err
+		return nil, err
 	}
 	rows := s.Bitmap()
 	copy(rows, s.Rows())
 	out, err := f.pipe.Run(s, eval.Spansets{Rows: rows})
-	if err != nil || out.Rows.Empty() {
-		return false, err
-	}
-	return c.visit(s, out.Rows)
+	return out.Rows, err
 }
 
 // lenient parses a query that is still being typed: it drops conditions that are incomplete or invalid. It returns nil

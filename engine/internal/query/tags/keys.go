@@ -36,7 +36,7 @@ func Keys(ctx context.Context, sources []columnar.Source, req Request) (*Result,
 	}
 	f.share = req.Traces
 	res := &Result{Limit: req.Limit, MaxBytes: req.MaxBytes}
-	c := keyCollector{req: &req, tables: tableSet{}, noChildren: f.noChildren}
+	c := keyCollector{req: &req, tables: tableSet{}, noChildren: f.noChildren, filters: f.pipe != nil}
 	c.keySet = keySet{seen: map[eval.ColumnKey]struct{}{}, mem: budget.FromContext(ctx)}
 	if req.MaxStale == 0 { // that limit must know all keys
 		c.maxBytes = req.MaxBytes
@@ -73,6 +73,7 @@ type keyCollector struct {
 	stale  int   // number of known keys since the last new one
 	err    error // from the budget
 
+	filters    bool // the request has a filter
 	noChildren bool // the rows are root spans
 
 	unlisted bool // a segment may have had further keys
@@ -112,8 +113,18 @@ func (c *keyCollector) done() bool {
 	return c.err != nil || c.req.MaxStale > 0 && c.stale >= c.req.MaxStale
 }
 
-// complete implements collector. It does not look for new keys, because visit reads only the columns of unknown ones.
-func (c *keyCollector) complete(*eval.Scan) (bool, error) { return false, nil }
+// complete implements collector. With a filter it does not look for new keys, because visit reads only the columns of
+// unknown ones.
+func (c *keyCollector) complete(s *eval.Scan) (bool, error) {
+	if c.filters || c.req.MaxStale != 0 {
+		return false, nil
+	}
+	fields := s.Fields()
+	isNew := func(f columnar.Field) bool {
+		return f.Type != columnar.Nil && c.wants(f.Scope) && !c.knows(f.Scope, f.Key)
+	}
+	return s.Info.ListsTableKeys && s.Info.ListsAllKeys() && !slices.ContainsFunc(fields, isNew), nil
+}
 
 // visit adds the keys of the rows (nil: all in the segment).
 func (c *keyCollector) visit(s *eval.Scan, rows columnar.Bitmap) (done bool, err error) {

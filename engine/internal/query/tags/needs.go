@@ -21,14 +21,30 @@ func (c *valueCollector) readAhead(ctx context.Context, f *filter, units []*dedu
 	return planUnits(ctx, paceOf(c.maxStale), needs, units)
 }
 
+// rowNeeds implements collector.
+func (c *valueCollector) rowNeeds() (needs readplan.Needs) {
+	needs.AddAttr(c.attr)
+	return needs
+}
+
 // readAhead implements collector. With a filter, the columns of the keys that no matching span has
 // had so far are read in each segment with a match.
 func (c *keyCollector) readAhead(ctx context.Context, f *filter, units []*dedup.Unit) (context.Context, func()) {
-	keys := readplan.Needs{Tables: c.wants(columnar.ScopeResource) || c.wants(columnar.ScopeInstrumentation)}
 	if f.pipe == nil {
-		return planUnits(ctx, paceOf(c.req.MaxStale), keys, units)
+		return planUnits(ctx, paceOf(c.req.MaxStale), readplan.Needs{Tables: c.wantsTables()}, units)
 	}
-	keys.Attributes, keys.OnlyRoots = c.wants(columnar.ScopeSpan), f.noChildren
+	ctx, endKeys := planUnits(ctx, readplan.OnMatch, c.rowNeeds(), units)
+	ctx, endFilter := planUnits(ctx, paceOf(c.req.MaxStale), f.needs, units)
+	return ctx, func() { endFilter(); endKeys() }
+}
+
+func (c *keyCollector) wantsTables() bool {
+	return c.wants(columnar.ScopeResource) || c.wants(columnar.ScopeInstrumentation)
+}
+
+// rowNeeds implements collector.
+func (c *keyCollector) rowNeeds() readplan.Needs {
+	keys := readplan.Needs{Tables: c.wantsTables(), Attributes: c.wants(columnar.ScopeSpan), OnlyRoots: c.noChildren}
 	if c.req.MaxStale == 0 {
 		keys.Known = c.knows
 	}
@@ -40,9 +56,7 @@ func (c *keyCollector) readAhead(ctx context.Context, f *filter, units []*dedup.
 			keys.Add(columnar.ScopeIntrinsic, column)
 		}
 	}
-	ctx, endKeys := planUnits(ctx, readplan.OnMatch, keys, units)
-	ctx, endFilter := planUnits(ctx, paceOf(c.req.MaxStale), f.needs, units)
-	return ctx, func() { endFilter(); endKeys() }
+	return keys
 }
 
 func planUnits(ctx context.Context, pace readplan.Pace, needs readplan.Needs, units []*dedup.Unit) (context.Context, func()) {

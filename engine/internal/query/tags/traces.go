@@ -18,18 +18,28 @@ type Traces struct {
 // NeedsWholeTraces reports whether the parts of a trace cannot be evaluated apart. It is false for malformed requests.
 func (r *Request) NeedsWholeTraces(ctx context.Context) bool {
 	f, err := newFilter(ctx, r.Query, 0, 0)
-	return err == nil && f.needsOnePlace()
+	return err == nil && f.needsTraces()
 }
 
 // NeedsWholeTraces is [Request.NeedsWholeTraces] for values.
 func (r *ValuesRequest) NeedsWholeTraces(ctx context.Context) bool {
 	_, f, err := r.compile(ctx)
-	return err == nil && f.needsOnePlace()
+	return err == nil && f.needsTraces()
 }
 
-// needsOnePlace ignores tests for root spans, which Traces Drilldown sends with every request. In a part of a trace
-// they miss no root, and add one only for a server span without a parent that has the ID of a client span elsewhere.
-func (f *filter) needsOnePlace() bool { return f.use.Joined || f.use.RootNames || f.use.Times }
+// JoinsSpans is [Request.NeedsWholeTraces], but false for a mere test for root spans.
+func (r *Request) JoinsSpans(ctx context.Context) bool {
+	f, err := newFilter(ctx, r.Query, 0, 0)
+	return err == nil && f.joinsSpans()
+}
+
+// JoinsSpans is [Request.JoinsSpans] for values.
+func (r *ValuesRequest) JoinsSpans(ctx context.Context) bool {
+	_, f, err := r.compile(ctx)
+	return err == nil && f.joinsSpans()
+}
+
+func (f *filter) joinsSpans() bool { return f.use.Joined || f.use.RootNames || f.use.Times }
 
 // ListsFields reports whether the request may use [columnar.Info.Fields], to skip segments without its key.
 func (r *ValuesRequest) ListsFields() bool {

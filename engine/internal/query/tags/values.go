@@ -119,8 +119,7 @@ func (r *ValuesRequest) compile(ctx context.Context) (*traceql.Attr, *filter, er
 	if err != nil {
 		return nil, nil, err
 	}
-	// Without a filter, each root is listed by its own segment.
-	if f.pipe != nil || attr.Intrinsic == traceql.TraceDuration || attr.Intrinsic == traceql.ChildCount {
+	if !identifies(attr.Intrinsic) {
 		f.use.AddField(attr)
 	}
 	f.share = r.Traces

@@ -3,6 +3,7 @@ package frontend
 import (
 	"bytes"
 	"cmp"
+	"maps"
 	"slices"
 	"sync"
 
@@ -27,6 +28,9 @@ func (s *session) completeTraces(req query.Request, w timeRange, found *result) 
 		if err := s.completeBatch(req, w, found, traces); err != nil {
 			return err
 		}
+		if err := s.joinUnsure(req, w, found, traces); err != nil {
+			return err
+		}
 	}
 	slices.SortFunc(found.Search.Traces, func(a, b search.Trace) int {
 		return cmp.Or(cmp.Compare(b.Start, a.Start), bytes.Compare(a.ID[:], b.ID[:]))
@@ -42,7 +46,11 @@ func (s *session) completeBatch(req query.Request, w timeRange, found *result, t
 	}
 	grown := map[trace.ID]*search.Trace{}
 	for _, whole := range summaries {
-		if t := traces[whole.ID]; t != nil && spanCount(&whole) > spanCount(t) {
+		switch t := traces[whole.ID]; {
+		case t == nil:
+		case t.Unsure || whole.Unsure:
+			t.Unsure = true
+		case spanCount(&whole) > spanCount(t):
 			whole.Sets = t.Sets
 			*t, grown[t.ID] = whole, t
 		}
@@ -53,7 +61,22 @@ func (s *session) completeBatch(req query.Request, w timeRange, found *result, t
 	matches, err := s.searchTraces(*req.Search, w, grown, found)
 	for _, match := range matches {
 		if t := grown[match.ID]; t != nil {
-			t.Sets = match.Sets
+			t.Sets, t.Unsure = match.Sets, match.Unsure
+		}
+	}
+	return err
+}
+
+// joinUnsure evaluates each trace whose parts could not be merged with certainty again, in one place.
+func (s *session) joinUnsure(req query.Request, w timeRange, found *result, traces map[trace.ID]*search.Trace) error {
+	maps.DeleteFunc(traces, func(_ trace.ID, t *search.Trace) bool { return !t.Unsure })
+	if len(traces) == 0 || len(found.Gaps()) > 0 { // a partial result has its mark
+		return nil
+	}
+	joined, err := s.searchSome(*req.Search, true, w, traces, found)
+	for _, whole := range joined {
+		if t := traces[whole.ID]; t != nil {
+			*t = whole
 		}
 	}
 	return err
@@ -61,12 +84,19 @@ func (s *session) completeBatch(req query.Request, w timeRange, found *result, t
 
 // searchTraces runs a search on some traces, and adds its gaps and reads to sum.
 func (s *session) searchTraces(req search.Request, w timeRange, traces map[trace.ID]*search.Trace, sum *result) ([]search.Trace, error) {
+	return s.searchSome(req, false, w, traces, sum)
+}
+
+// searchSome is searchTraces with the choice to evaluate each trace in one place.
+func (s *session) searchSome(
+	req search.Request, whole bool, w timeRange, traces map[trace.ID]*search.Trace, sum *result,
+) ([]search.Trace, error) {
 	req.Start, req.End, req.Limit = 0, 0, len(traces) // a part of a trace may lie outside of the range
 	for id := range traces {
 		req.IDs = append(req.IDs, dedup.IDRange{First: id, Last: id})
 	}
 	slices.SortFunc(req.IDs, func(a, b dedup.IDRange) int { return bytes.Compare(a.First[:], b.First[:]) })
-	found, err := s.runTenant(query.Request{Tenant: req.Tenant, Search: &req}, w)
+	found, err := s.runTenant(query.Request{Tenant: req.Tenant, Search: &req, WholeTraces: whole}, w)
 	switch {
 	case endsRequest(err):
 		return nil, err

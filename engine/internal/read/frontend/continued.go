@@ -10,6 +10,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/query/dedup"
 	"github.com/ringctl/ringctl/engine/internal/query/search"
 	"github.com/ringctl/ringctl/engine/internal/support/budget"
+	"github.com/ringctl/ringctl/engine/internal/support/gap"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
@@ -17,8 +18,8 @@ import (
 // also has spans in a recent block. Any other trace with both old and recent spans is called continued. Only an open
 // trace can be continued; see [query.OpenCheck].
 //
-// The first round runs the usual plan, and looks for the open traces in the old blocks. If it finds a continued one, a
-// second round takes three steps:
+// The first round runs the usual plan, and looks for the open traces in the old blocks. [batchMemo] keeps what it has
+// learned about new batches. If it finds a continued trace, a second round takes three steps:
 //
 //  1. The replicas evaluate all traces but the open ones, which they list.
 //  2. The queriers report which old blocks have these traces.
@@ -32,19 +33,27 @@ import (
 // result was sent before.
 var errContinued = errors.New("traces of old blocks continue in recent spans")
 
+// errUnchecked ends a plan whose replicas have more new batches than fit into a response. The next round lists further
+// ones, because it knows the first.
+var errUnchecked = errors.New("recent traces are not looked up yet")
+
+// uncheckedRounds bounds how often a request starts again for that reason.
+const uncheckedRounds = 64
+
 // continuation holds what a plan needs to find and evaluate continued traces.
 type continuation struct {
 	req                   query.Request // as the jobs of old blocks get it
 	recent, boundary, far []Block       // far are the other old blocks in which traces are looked up
 	shares                [][]dedup.IDRange
 	// apart are the blocks that are left to summaries. These only count spans and test for roots, which gives the right
-	// result in each part of a trace, and the blocks share no span with the other blocks.
+	// result in each part of a trace without [summary.FarTwins], and the blocks share no span with the other blocks.
 	apart     []Block
 	summaries []string
+	known     map[uint64]checkedBatch // by key; also the batches that lack some of the blocks
 }
 
-// newContinuation prepares for n jobs of old blocks.
-func newContinuation(req query.Request, recent, old []Block, summaries []string, n int) *continuation {
+// newContinuation prepares for n jobs of old blocks. scanned are those for which the summaries do not answer.
+func newContinuation(req query.Request, recent, old []Block, summaries []string, scanned []Block, n int) *continuation {
 	c := &continuation{req: req, recent: recent, summaries: summaries, shares: sharesOf(old, n)}
 	for _, b := range old {
 		if slices.Contains(req.BoundaryBlocks, b.ID) {
@@ -54,7 +63,11 @@ func newContinuation(req query.Request, recent, old []Block, summaries []string,
 		}
 	}
 	if summaries != nil {
-		c.far, c.apart = splitBySharing(c.far, c.boundary)
+		isScanned := func(b Block) bool { return slices.ContainsFunc(scanned, func(o Block) bool { return o.ID == b.ID }) }
+		summarized := slices.DeleteFunc(slices.Clone(c.far), isScanned)
+		c.far = slices.DeleteFunc(c.far, func(b Block) bool { return !isScanned(b) })
+		linked, apart := splitBySharing(summarized, slices.Concat(c.boundary, c.far))
+		c.far, c.apart = append(c.far, linked...), apart
 	}
 	return c
 }
@@ -79,33 +92,107 @@ func (b *Block) mayShareSpans(o *Block) bool {
 	return !disjoint && b.times().Overlaps(o.times())
 }
 
-// check returns the request for the open traces; nil if no trace can be continued. A span may seem to start before its
-// root, because their clocks differ. skew allows for that.
-func (c *continuation) check(w timeRange, skew int64, leaveOut bool) *query.OpenCheck {
+// mayContinue returns the old blocks whose traces the usual plan would not join with recent data or a recent block.
+func (c *continuation) mayContinue(inBlock bool) []Block {
+	if inBlock {
+		return c.far
+	}
+	return slices.Concat(c.far, c.boundary)
+}
+
+// check returns the request for the open traces; nil if no trace can be continued.
+func (c *continuation) check(f *Frontend, w timeRange, leaveOut bool) *query.OpenCheck {
 	if len(c.boundary)+len(c.far) == 0 {
 		return nil
 	}
-	early := func(blocks []Block) (before int64) {
-		for _, b := range blocks {
-			before = max(before, b.End+skew, 1)
+	check := &query.OpenCheck{
+		Within: query.Times{Start: w.start, End: w.end}, InBlocks: len(c.far) > 0, LeaveOut: leaveOut,
+		Known: map[uint64][]trace.ID{},
+	}
+	if !leaveOut {
+		check.Report = f.batches.perResponse
+	}
+	c.known = f.batches.of(c.req.Tenant)
+	complete := map[checkedBlocks]bool{}
+	for key, b := range c.known {
+		isComplete, ok := complete[b.checkedBlocks]
+		if !ok {
+			isComplete = len(b.blocks.lacking(c.mayContinue(b.inBlock))) == 0
+			complete[b.checkedBlocks] = isComplete
 		}
-		return before
+		if isComplete {
+			check.Known[key] = b.open
+		}
 	}
-	return &query.OpenCheck{
-		Within: query.Times{Start: w.start, End: w.end}, LeaveOut: leaveOut,
-		HeldBefore: max(early(c.boundary), early(c.far)), BlocksBefore: early(c.far),
+	return check
+}
+
+// checkBatches looks up new batches in the blocks in which no earlier query has, and returns the traces that stay open.
+func (l *locator) checkBatches(ctx context.Context, open query.OpenTraces) (query.OpenTraces, error) {
+	c, groups := l.plan.continuation, map[checkedBlocks][]query.TraceBatch{}
+	for _, b := range open.New {
+		before := checkedBlocks{c.known[b.Key].blocks, b.InBlock}
+		groups[before] = append(groups[before], b)
 	}
+	kinds, lookups := slices.Collect(maps.Keys(groups)), []lookup{}
+	for _, before := range kinds {
+		var lists [][]trace.ID
+		for _, b := range groups[before] {
+			lists = append(lists, b.IDs)
+		}
+		lookups = append(lookups, lookup{query.MergeIDs(lists...), before.blocks.lacking(c.mayContinue(before.inBlock))})
+	}
+	found, err := l.locate(ctx, lookups...)
+	if err != nil {
+		return open, err
+	}
+	learned, stay := map[uint64]checkedBatch{}, map[bool][][]trace.ID{false: {open.Held}, true: {open.InBlocks}}
+	for i, before := range kinds {
+		inOld := found[i].traces()
+		now := checkedBlocks{l.s.f.batches.union(before.blocks, lookups[i].blocks), before.inBlock}
+		for _, b := range groups[before] {
+			ids := query.MergeIDs(c.known[b.Key].open, commonIDs(b.IDs, inOld))
+			learned[b.Place] = checkedBatch{checkedBlocks: now, key: b.Key, open: ids}
+			stay[b.InBlock] = append(stay[b.InBlock], ids)
+		}
+	}
+	if !l.failed {
+		l.s.f.batches.add(c.req.Tenant, learned, l.s.f.now(), l.s.f.cfg.RecentAge)
+	}
+	return query.OpenTraces{Held: query.MergeIDs(stay[false]...), InBlocks: query.MergeIDs(stay[true]...)}, nil
+}
+
+// commonIDs returns the IDs that two ascending lists have.
+func commonIDs(a, b []trace.ID) (both []trace.ID) {
+	if len(a) > len(b) {
+		a, b = b, a
+	}
+	for _, id := range a {
+		if _, found := slices.BinarySearchFunc(b, id, trace.ID.Compare); found {
+			both = append(both, id)
+		}
+	}
+	return both
 }
 
 // checkContinued takes the response of the first job in the first round. It returns errContinued if one of its open
-// traces is continued.
+// traces is continued, and errUnchecked if it cannot tell yet.
 func (s *session) checkContinued(ctx context.Context, p *jobPlan, response *query.Response, queriers []string) error {
-	c, open := p.continuation, response.Open
+	c, listed := p.continuation, response.Open
 	if c == nil || p.late.continued {
 		return nil
 	}
 	response.Open = query.OpenTraces{}
 	l := &locator{s: s, plan: p, queriers: queriers, response: response}
+	open, err := l.checkBatches(ctx, listed)
+	switch {
+	case err != nil:
+		return err
+	case listed.More && !l.failed && p.late.unchecked < uncheckedRounds:
+		return errUnchecked
+	case listed.More:
+		response.AddGaps(gap.New(gap.Limit, "older spans of recent traces, because not all could be looked up"))
+	}
 	found, err := l.locate(ctx, lookup{open.All(), c.far}, lookup{open.Held, c.boundary})
 	if err != nil {
 		return err
@@ -137,7 +224,7 @@ func (s *session) runContinued(ctx context.Context, p *jobPlan, m *merger, queri
 	}
 	if continued := found[0].traces(); len(old) > 0 {
 		for _, share := range c.shares {
-			req := c.req.WithIDs(dedup.ExceptIDs(share, continued))
+			req := withinIDs(&c.req, dedup.ExceptIDs(share, continued))
 			p.jobs = append(p.jobs, &query.Job{Request: *req, Blocks: blockIDs(old)})
 		}
 	}
@@ -161,7 +248,7 @@ func jobForOpenTraces(first *query.Job, open []trace.ID, blocks []string) *query
 	for i, id := range open {
 		ids[i] = dedup.IDRange{First: id, Last: id}
 	}
-	job := &query.Job{Request: *first.WithIDs(ids), Recent: true}
+	job := &query.Job{Request: *withinIDs(&first.Request, ids), Recent: true}
 	job.RecentBlocks = slices.Concat(first.RecentBlocks, blocks)
 	job.BoundaryBlocks, job.Open, job.Late = nil, nil, nil
 	return job
@@ -184,6 +271,7 @@ type locator struct {
 	plan     *jobPlan
 	queriers []string
 	response *query.Response // gets the gaps
+	failed   bool            // some lookup has left a gap
 }
 
 // lookupJob is one share of a lookup.
@@ -239,9 +327,11 @@ func (l *locator) add(found locations, job *lookupJob) error {
 	case endsRequest(job.err):
 		return job.err
 	case job.err != nil:
+		l.failed = true
 		l.response.AddGaps(jobGap("older spans of recent traces", job.err))
 		return nil
 	}
+	l.failed = l.failed || len(job.response.Gaps()) > 0
 	l.response.AddGaps(job.response.Gaps()...)
 	for _, block := range job.Blocks {
 		if ids := job.response.Located[block]; len(ids) > 0 {

@@ -292,10 +292,11 @@ func BenchmarkOpenTraces(b *testing.B) {
 			"roots":   countOverTwoDays(`{ nestedSetParent < 0 }`),
 		} {
 			b.Run(fmt.Sprintf("rootless=1in%d/%s", nth, name), func(b *testing.B) {
+				f := s.frontend()
 				timed := func(beforeJob func(*query.Job)) float64 {
 					s.beforeJob = beforeJob
 					began := time.Now()
-					if _, err := (&session{f: s.frontend(), ctx: b.Context()}).runTenant(req, timeRange{}); err != nil {
+					if _, err := (&session{f: f, ctx: b.Context()}).runTenant(req, timeRange{}); err != nil {
 						b.Fatal(err)
 					}
 					return time.Since(began).Seconds()

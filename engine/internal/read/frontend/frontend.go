@@ -105,6 +105,7 @@ type Frontend struct {
 	queriers    Queriers
 	runner      JobRunner
 	load        querierLoad
+	batches     batchMemo
 	outstanding outstanding
 	failed      atomic.Uint64           // see FailedQueries
 	searched    atomic.Uint64           // the value of failed when the search of a check last passed
@@ -127,6 +128,7 @@ func New(cfg Config, blocks Blocks, queriers Queriers, runner JobRunner, now fun
 		cfg.Limits = func(string) tenant.Limits { return tenant.DefaultLimits() }
 	}
 	f := &Frontend{cfg: cfg, blocks: blocks, queriers: queriers, runner: runner, now: now, log: log}
+	f.batches.perResponse = tracesPerResponse
 	f.metrics = frontendMetrics{
 		queries: metric.NewCounterVec(prometheus.CounterOpts{Name: "tempo_query_frontend_queries_total", Help: "Queries by operation and result."}, []string{"op", "result"}),
 		duration: metric.NewHistogramVec(prometheus.HistogramOpts{Name: "tempo_query_frontend_query_duration_seconds", Help: "Duration of queries.",

@@ -20,8 +20,6 @@ const (
 	// blocksPerJob keeps small requests in one job, blocksPerJobStreaming does so less, for the same reason.
 	blocksPerJob          = 8
 	blocksPerJobStreaming = 2
-	// skewsPerRecentAge bounds how much the clocks of the spans of one trace may differ: by 6 minutes by default.
-	skewsPerRecentAge = 4
 )
 
 // jobPlan holds the jobs of a request, those with the newest data first.
@@ -76,7 +74,7 @@ func (s *session) plan(req query.Request, w timeRange, queriers []string, late l
 	cached := f.cfg.CachedJobs && req.TraceID == nil && len(blocks) > 0
 	blocksApart := cached || s.onPartial != nil                           // from the job for the replicas
 	severalPlaces := f.cfg.Replicated || blocksApart || len(queriers) > 1 // may evaluate copies of a span
-	req.WholeTraces = s.needsWholeTraces(&req)
+	req.WholeTraces = req.WholeTraces || s.needsWholeTraces(&req)
 	if severalPlaces && req.Search != nil { // invariant 6
 		req.Search = new(*req.Search)
 		req.Search.SpanKeys = true
@@ -102,11 +100,11 @@ func (s *session) plan(req query.Request, w timeRange, queriers []string, late l
 	if f.cfg.Replicated && f.cfg.OwnAge > 0 && !req.CountOnce() {
 		first.OwnBlocks, blocks = splitOwn(blocks, f.now().Add(-f.cfg.OwnAge))
 	}
-	summaries := s.summariesFor(&req, blocks, len(queriers))
+	summaries, scanned := s.summariesFor(&req, blocks, len(queriers))
 	n := s.jobCount(&req, len(blocks), len(queriers))
 	if severalPlaces && req.WholeTraces && len(blocks) > 0 { // invariant 5
-		p.continuation = newContinuation(req, recent, blocks, summaries, n)
-		first.Open = p.continuation.check(p.window, int64(f.cfg.RecentAge/skewsPerRecentAge), late.continued)
+		p.continuation = newContinuation(req, recent, blocks, summaries, scanned, n)
+		first.Open = p.continuation.check(f, p.window, late.continued)
 	}
 	switch { // each case gives every block one reader (2)
 	case p.continuation != nil && late.continued: // the other jobs depend on the response of the first
@@ -344,9 +342,17 @@ func (t blockTimes) overlap(b Block) bool {
 func divideByID(req query.Request, blocks []Block, n int) (jobs []*query.Job) {
 	all := blockIDs(blocks)
 	for _, ids := range sharesOf(blocks, n) {
-		jobs = append(jobs, &query.Job{Request: *req.WithIDs(ids), Blocks: all})
+		jobs = append(jobs, &query.Job{Request: *withinIDs(&req, ids), Blocks: all})
 	}
 	return jobs
+}
+
+// withinIDs restricts a request to some ascending ranges of traces. A search may be restricted to some traces already.
+func withinIDs(req *query.Request, ranges []dedup.IDRange) *query.Request {
+	if req.Search == nil || req.Search.IDs == nil {
+		return req.WithIDs(ranges)
+	}
+	return req.WithIDs(dedup.CommonIDs(req.Search.IDs, ranges))
 }
 
 // sharesOf divides all trace ids into n shares with similar parts of the blocks.

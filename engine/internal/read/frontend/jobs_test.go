@@ -1,6 +1,7 @@
 package frontend
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -28,6 +29,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/query/querytest"
 	"github.com/ringctl/ringctl/engine/internal/query/search"
 	"github.com/ringctl/ringctl/engine/internal/read/querier"
+	"github.com/ringctl/ringctl/engine/internal/storage/block"
 	"github.com/ringctl/ringctl/engine/internal/support/gap"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
@@ -61,11 +63,26 @@ type scattered struct {
 	stored    map[string]columnar.Source
 	held      [replicas]atomic.Pointer[columnar.Source]
 	summaries []string         // are offered, but cannot be opened
+	metas     []*block.Meta    // replace list
 	beforeJob func(*query.Job) // may change a job on its way
 }
 
-func (s *scattered) Overlapping(string, int64, int64) ([]Block, []string) { return s.list, nil }
-func (s *scattered) Healthy() []string                                    { return []string{"q1", "q2", "q3"}[:s.queriers] }
+func (s *scattered) Overlapping(_ string, start, end int64) (list []Block, missing []string) {
+	if s.metas == nil {
+		return s.list, nil
+	}
+	for _, whole := range s.metas {
+		if m := whole.Within(start, end); m != nil {
+			list = append(list, Block{
+				ID: m.ID, Start: m.Start.UnixNano(), End: m.End.UnixNano(), Received: m.Received.UnixNano(), Bytes: m.DataBytes,
+			})
+		}
+	}
+	slices.SortFunc(list, func(a, b Block) int { return cmp.Compare(b.End, a.End) })
+	return list, nil
+}
+
+func (s *scattered) Healthy() []string { return []string{"q1", "q2", "q3"}[:s.queriers] }
 
 func (s *scattered) Open(_ context.Context, _, id string) (columnar.Source, error) {
 	if b := s.blocks[id]; b != nil {
@@ -164,7 +181,6 @@ func scatterTraces(t *testing.T, r *rand.Rand, otlp [][]byte, continued bool) *s
 			all = append(all, []int{old, head}, []int{edge, head}, []int{old, late}, []int{old, edge, late, head})
 		}
 		d.places = all[r.Intn(len(all))]
-		d.rootsFirst = d.places[0] < oldBlocks+boundaryBlocks && continued
 		if err := trace.Walk(m, d); err != nil {
 			t.Fatal(err)
 		}
@@ -209,8 +225,6 @@ type scatterer struct {
 	blocks []querytest.MemoryBuilder
 	places []int
 	spans  int
-	// rootsFirst keeps spans without a parent in the first place, since no span is older than its root.
-	rootsFirst bool
 }
 
 func (d *scatterer) Resource(g *trace.Group) error {
@@ -244,9 +258,6 @@ func (d *scatterer) Span(raw []byte) error {
 	var s trace.Span
 	if err := trace.DecodeSpan(raw, &s); err != nil {
 		return err
-	}
-	if d.rootsFirst && s.ParentID == (trace.SpanID{}) {
-		return d.blocks[d.places[0]].Span(raw)
 	}
 	if at < len(d.blocks) {
 		if other := d.places[d.r.Intn(len(d.places))]; other != at && other < len(d.blocks) { // a copy that no merge has removed

@@ -23,6 +23,7 @@ type lateness struct {
 	rounds int
 	// continued says that some recent spans belong to traces of old blocks; see [continuation].
 	continued bool
+	unchecked int // rounds that have ended with errUnchecked
 }
 
 func (b *Block) times() query.Times { return query.Times{Start: b.Start, End: b.End} }

@@ -112,6 +112,9 @@ func (s *session) runRound(req query.Request, w timeRange, late lateness) (*resu
 	case errors.Is(err, errContinued):
 		late.continued = true
 		return s.runRound(req, w, late)
+	case errors.Is(err, errUnchecked):
+		late.unchecked++
+		return s.runRound(req, w, late)
 	case errors.Is(err, errOverdue):
 		return s.runRound(req, w, late)
 	case errors.Is(err, errLate):

@@ -11,32 +11,34 @@ import (
 
 // summariesFor returns the summaries to offer to one job with all the blocks, or nil if the queriers would be faster
 // scanning them together. A summary cannot be shared between jobs, since it counts the spans of several blocks.
-func (s *session) summariesFor(req *query.Request, blocks []Block, queriers int) (offered []string) {
+// It also returns the blocks that these summaries do not answer for.
+func (s *session) summariesFor(req *query.Request, blocks []Block, queriers int) (offered []string, scanned []Block) {
 	if s.f.cfg.Summaries == nil || len(blocks) == 0 {
-		return nil
+		return nil, nil
 	}
 	needs := req.SummaryNeeds(s.ctx)
 	if needs == nil {
-		return nil
+		return nil, nil
 	}
 	names, hours := needs.Choose(s.f.cfg.Summaries(req.Tenant))
-	if left := bytesToScan(needs, hours, blocks); left*int64(queriers) > sizeOf(blocks) {
-		return nil
+	scanned = blocksToScan(needs, hours, blocks)
+	if sizeOf(scanned)*int64(queriers) > sizeOf(blocks) {
+		return nil, nil
 	}
 	for _, name := range names {
 		offered = append(offered, name.String())
 	}
-	return offered
+	return offered, scanned
 }
 
-// bytesToScan estimates the size of the blocks that are still read if summaries answer some hours.
-func bytesToScan(needs *summary.Needs, hours summary.Hours, blocks []Block) (bytes int64) {
+// blocksToScan returns the blocks that are still read if summaries answer some hours.
+func blocksToScan(needs *summary.Needs, hours summary.Hours, blocks []Block) (scanned []Block) {
 	for _, b := range blocks {
 		if !hours.Cover(max(b.Start, needs.Start+1), min(b.End, needs.End)) {
-			bytes += b.Bytes
+			scanned = append(scanned, b)
 		}
 	}
-	return bytes
+	return scanned
 }
 
 // smallScan is the size of blocks that a query may scan in place of summaries, whatever their time: about a hundred
@@ -76,7 +78,7 @@ func (s *session) whyTooMuchToScan(tenantID string, needs *summary.Needs) string
 	}
 	allowed := float64(sizeOf(blocks)) * float64(s.limits.metrics.longest) / float64(cmp.Or(last-first, 1))
 	_, hours := needs.Choose(s.f.cfg.Summaries(tenantID))
-	left := float64(bytesToScan(needs, hours, blocks))
+	left := float64(sizeOf(blocksToScan(needs, hours, blocks)))
 	if left <= max(allowed, smallScan) {
 		return ""
 	}

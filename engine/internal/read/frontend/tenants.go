@@ -34,8 +34,10 @@ func (s *session) joinsSpans(req *query.Request) bool {
 		return queryJoinsSpans(req.Metrics.Query)
 	case req.Search != nil:
 		return queryJoinsSpans(req.Search.Query) || req.Search.Order == search.Slowest
+	case req.Tags != nil:
+		return req.Tags.JoinsSpans(s.ctx)
 	}
-	return s.needsWholeTraces(req)
+	return req.TagValues != nil && req.TagValues.JoinsSpans(s.ctx)
 }
 
 // queryJoinsSpans is false for a malformed query, which is reported when it is prepared.

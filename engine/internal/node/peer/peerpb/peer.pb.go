@@ -656,11 +656,15 @@ func (x *LateCheck) GetInBlocks() *Times {
 
 // OpenCheck is query.OpenCheck. Times are Unix nanoseconds.
 type OpenCheck struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Within        *Times                 `protobuf:"bytes,1,opt,name=within,proto3" json:"within,omitempty"`
-	HeldBefore    int64                  `protobuf:"varint,2,opt,name=held_before,json=heldBefore,proto3" json:"held_before,omitempty"`
-	BlocksBefore  int64                  `protobuf:"varint,3,opt,name=blocks_before,json=blocksBefore,proto3" json:"blocks_before,omitempty"`
-	LeaveOut      bool                   `protobuf:"varint,4,opt,name=leave_out,json=leaveOut,proto3" json:"leave_out,omitempty"`
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Within *Times                 `protobuf:"bytes,1,opt,name=within,proto3" json:"within,omitempty"`
+	// The previous release lists the traces that start before these times, so they are the largest number.
+	HeldBefore    int64             `protobuf:"varint,2,opt,name=held_before,json=heldBefore,proto3" json:"held_before,omitempty"`
+	BlocksBefore  int64             `protobuf:"varint,3,opt,name=blocks_before,json=blocksBefore,proto3" json:"blocks_before,omitempty"` // 0 unless InBlocks is set
+	LeaveOut      bool              `protobuf:"varint,4,opt,name=leave_out,json=leaveOut,proto3" json:"leave_out,omitempty"`
+	KnownClear    []uint64          `protobuf:"fixed64,5,rep,packed,name=known_clear,json=knownClear,proto3" json:"known_clear,omitempty"`                                                                 // the keys of Known without an open trace
+	KnownOpen     map[uint64][]byte `protobuf:"bytes,6,rep,name=known_open,json=knownOpen,proto3" json:"known_open,omitempty" protobuf_key:"fixed64,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"` // the other keys, with 16 bytes for each trace
+	Report        int64             `protobuf:"varint,7,opt,name=report,proto3" json:"report,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -723,6 +727,96 @@ func (x *OpenCheck) GetLeaveOut() bool {
 	return false
 }
 
+func (x *OpenCheck) GetKnownClear() []uint64 {
+	if x != nil {
+		return x.KnownClear
+	}
+	return nil
+}
+
+func (x *OpenCheck) GetKnownOpen() map[uint64][]byte {
+	if x != nil {
+		return x.KnownOpen
+	}
+	return nil
+}
+
+func (x *OpenCheck) GetReport() int64 {
+	if x != nil {
+		return x.Report
+	}
+	return 0
+}
+
+// TraceBatch is query.TraceBatch.
+type TraceBatch struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Key           uint64                 `protobuf:"fixed64,1,opt,name=key,proto3" json:"key,omitempty"`
+	Place         uint64                 `protobuf:"fixed64,2,opt,name=place,proto3" json:"place,omitempty"`
+	InBlock       bool                   `protobuf:"varint,3,opt,name=in_block,json=inBlock,proto3" json:"in_block,omitempty"`
+	Ids           []byte                 `protobuf:"bytes,4,opt,name=ids,proto3" json:"ids,omitempty"` // 16 bytes for each trace
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TraceBatch) Reset() {
+	*x = TraceBatch{}
+	mi := &file_peer_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TraceBatch) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TraceBatch) ProtoMessage() {}
+
+func (x *TraceBatch) ProtoReflect() protoreflect.Message {
+	mi := &file_peer_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TraceBatch.ProtoReflect.Descriptor instead.
+func (*TraceBatch) Descriptor() ([]byte, []int) {
+	return file_peer_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *TraceBatch) GetKey() uint64 {
+	if x != nil {
+		return x.Key
+	}
+	return 0
+}
+
+func (x *TraceBatch) GetPlace() uint64 {
+	if x != nil {
+		return x.Place
+	}
+	return 0
+}
+
+func (x *TraceBatch) GetInBlock() bool {
+	if x != nil {
+		return x.InBlock
+	}
+	return false
+}
+
+func (x *TraceBatch) GetIds() []byte {
+	if x != nil {
+		return x.Ids
+	}
+	return nil
+}
+
 // Located is query.Response.Located.
 type Located struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -733,7 +827,7 @@ type Located struct {
 
 func (x *Located) Reset() {
 	*x = Located{}
-	mi := &file_peer_proto_msgTypes[6]
+	mi := &file_peer_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -745,7 +839,7 @@ func (x *Located) String() string {
 func (*Located) ProtoMessage() {}
 
 func (x *Located) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[6]
+	mi := &file_peer_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -758,7 +852,7 @@ func (x *Located) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Located.ProtoReflect.Descriptor instead.
 func (*Located) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{6}
+	return file_peer_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Located) GetBlocks() map[string][]byte {
@@ -778,7 +872,7 @@ type Times struct {
 
 func (x *Times) Reset() {
 	*x = Times{}
-	mi := &file_peer_proto_msgTypes[7]
+	mi := &file_peer_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -790,7 +884,7 @@ func (x *Times) String() string {
 func (*Times) ProtoMessage() {}
 
 func (x *Times) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[7]
+	mi := &file_peer_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -803,7 +897,7 @@ func (x *Times) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Times.ProtoReflect.Descriptor instead.
 func (*Times) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{7}
+	return file_peer_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Times) GetStart() int64 {
@@ -829,7 +923,7 @@ type BlockList struct {
 
 func (x *BlockList) Reset() {
 	*x = BlockList{}
-	mi := &file_peer_proto_msgTypes[8]
+	mi := &file_peer_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -841,7 +935,7 @@ func (x *BlockList) String() string {
 func (*BlockList) ProtoMessage() {}
 
 func (x *BlockList) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[8]
+	mi := &file_peer_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -854,7 +948,7 @@ func (x *BlockList) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BlockList.ProtoReflect.Descriptor instead.
 func (*BlockList) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{8}
+	return file_peer_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *BlockList) GetIds() []string {
@@ -879,7 +973,7 @@ type Split struct {
 
 func (x *Split) Reset() {
 	*x = Split{}
-	mi := &file_peer_proto_msgTypes[9]
+	mi := &file_peer_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -891,7 +985,7 @@ func (x *Split) String() string {
 func (*Split) ProtoMessage() {}
 
 func (x *Split) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[9]
+	mi := &file_peer_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -904,7 +998,7 @@ func (x *Split) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Split.ProtoReflect.Descriptor instead.
 func (*Split) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{9}
+	return file_peer_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Split) GetStep() uint32 {
@@ -954,7 +1048,7 @@ type SplitReport struct {
 
 func (x *SplitReport) Reset() {
 	*x = SplitReport{}
-	mi := &file_peer_proto_msgTypes[10]
+	mi := &file_peer_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -966,7 +1060,7 @@ func (x *SplitReport) String() string {
 func (*SplitReport) ProtoMessage() {}
 
 func (x *SplitReport) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[10]
+	mi := &file_peer_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -979,7 +1073,7 @@ func (x *SplitReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SplitReport.ProtoReflect.Descriptor instead.
 func (*SplitReport) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{10}
+	return file_peer_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *SplitReport) GetStrays() []byte {
@@ -1015,7 +1109,7 @@ type JobRequest struct {
 
 func (x *JobRequest) Reset() {
 	*x = JobRequest{}
-	mi := &file_peer_proto_msgTypes[11]
+	mi := &file_peer_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1027,7 +1121,7 @@ func (x *JobRequest) String() string {
 func (*JobRequest) ProtoMessage() {}
 
 func (x *JobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[11]
+	mi := &file_peer_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1040,7 +1134,7 @@ func (x *JobRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JobRequest.ProtoReflect.Descriptor instead.
 func (*JobRequest) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{11}
+	return file_peer_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *JobRequest) GetRequest() *QueryRequest {
@@ -1091,7 +1185,7 @@ type SearchQuery struct {
 
 func (x *SearchQuery) Reset() {
 	*x = SearchQuery{}
-	mi := &file_peer_proto_msgTypes[12]
+	mi := &file_peer_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1103,7 +1197,7 @@ func (x *SearchQuery) String() string {
 func (*SearchQuery) ProtoMessage() {}
 
 func (x *SearchQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[12]
+	mi := &file_peer_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1116,7 +1210,7 @@ func (x *SearchQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SearchQuery.ProtoReflect.Descriptor instead.
 func (*SearchQuery) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{12}
+	return file_peer_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *SearchQuery) GetQuery() string {
@@ -1214,7 +1308,7 @@ type Position struct {
 
 func (x *Position) Reset() {
 	*x = Position{}
-	mi := &file_peer_proto_msgTypes[13]
+	mi := &file_peer_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1226,7 +1320,7 @@ func (x *Position) String() string {
 func (*Position) ProtoMessage() {}
 
 func (x *Position) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[13]
+	mi := &file_peer_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1239,7 +1333,7 @@ func (x *Position) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Position.ProtoReflect.Descriptor instead.
 func (*Position) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{13}
+	return file_peer_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Position) GetKey() int64 {
@@ -1277,7 +1371,7 @@ type MetricsQuery struct {
 
 func (x *MetricsQuery) Reset() {
 	*x = MetricsQuery{}
-	mi := &file_peer_proto_msgTypes[14]
+	mi := &file_peer_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1289,7 +1383,7 @@ func (x *MetricsQuery) String() string {
 func (*MetricsQuery) ProtoMessage() {}
 
 func (x *MetricsQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[14]
+	mi := &file_peer_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1302,7 +1396,7 @@ func (x *MetricsQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MetricsQuery.ProtoReflect.Descriptor instead.
 func (*MetricsQuery) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{14}
+	return file_peer_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *MetricsQuery) GetQuery() string {
@@ -1410,7 +1504,7 @@ type Tally struct {
 
 func (x *Tally) Reset() {
 	*x = Tally{}
-	mi := &file_peer_proto_msgTypes[15]
+	mi := &file_peer_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1422,7 +1516,7 @@ func (x *Tally) String() string {
 func (*Tally) ProtoMessage() {}
 
 func (x *Tally) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[15]
+	mi := &file_peer_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1435,7 +1529,7 @@ func (x *Tally) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Tally.ProtoReflect.Descriptor instead.
 func (*Tally) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{15}
+	return file_peer_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Tally) GetSide() string {
@@ -1489,7 +1583,7 @@ type TagsQuery struct {
 
 func (x *TagsQuery) Reset() {
 	*x = TagsQuery{}
-	mi := &file_peer_proto_msgTypes[16]
+	mi := &file_peer_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1501,7 +1595,7 @@ func (x *TagsQuery) String() string {
 func (*TagsQuery) ProtoMessage() {}
 
 func (x *TagsQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[16]
+	mi := &file_peer_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1514,7 +1608,7 @@ func (x *TagsQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagsQuery.ProtoReflect.Descriptor instead.
 func (*TagsQuery) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{16}
+	return file_peer_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *TagsQuery) GetScope() uint32 {
@@ -1589,7 +1683,7 @@ type TagValuesQuery struct {
 
 func (x *TagValuesQuery) Reset() {
 	*x = TagValuesQuery{}
-	mi := &file_peer_proto_msgTypes[17]
+	mi := &file_peer_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1601,7 +1695,7 @@ func (x *TagValuesQuery) String() string {
 func (*TagValuesQuery) ProtoMessage() {}
 
 func (x *TagValuesQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[17]
+	mi := &file_peer_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1614,7 +1708,7 @@ func (x *TagValuesQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagValuesQuery.ProtoReflect.Descriptor instead.
 func (*TagValuesQuery) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{17}
+	return file_peer_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *TagValuesQuery) GetTag() string {
@@ -1685,7 +1779,7 @@ type TagTraces struct {
 
 func (x *TagTraces) Reset() {
 	*x = TagTraces{}
-	mi := &file_peer_proto_msgTypes[18]
+	mi := &file_peer_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1697,7 +1791,7 @@ func (x *TagTraces) String() string {
 func (*TagTraces) ProtoMessage() {}
 
 func (x *TagTraces) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[18]
+	mi := &file_peer_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1710,7 +1804,7 @@ func (x *TagTraces) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagTraces.ProtoReflect.Descriptor instead.
 func (*TagTraces) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{18}
+	return file_peer_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *TagTraces) GetTokens() *TokenRanges {
@@ -1744,7 +1838,7 @@ type TokenRanges struct {
 
 func (x *TokenRanges) Reset() {
 	*x = TokenRanges{}
-	mi := &file_peer_proto_msgTypes[19]
+	mi := &file_peer_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1756,7 +1850,7 @@ func (x *TokenRanges) String() string {
 func (*TokenRanges) ProtoMessage() {}
 
 func (x *TokenRanges) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[19]
+	mi := &file_peer_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1769,7 +1863,7 @@ func (x *TokenRanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TokenRanges.ProtoReflect.Descriptor instead.
 func (*TokenRanges) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{19}
+	return file_peer_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *TokenRanges) GetFirst() []uint32 {
@@ -1796,7 +1890,7 @@ type IDRanges struct {
 
 func (x *IDRanges) Reset() {
 	*x = IDRanges{}
-	mi := &file_peer_proto_msgTypes[20]
+	mi := &file_peer_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1808,7 +1902,7 @@ func (x *IDRanges) String() string {
 func (*IDRanges) ProtoMessage() {}
 
 func (x *IDRanges) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[20]
+	mi := &file_peer_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1821,7 +1915,7 @@ func (x *IDRanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IDRanges.ProtoReflect.Descriptor instead.
 func (*IDRanges) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{20}
+	return file_peer_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *IDRanges) GetFirst() [][]byte {
@@ -1859,16 +1953,18 @@ type QueryResponse struct {
 	Late            []*Times     `protobuf:"bytes,14,rep,name=late,proto3" json:"late,omitempty"`                                      // query.Response.Late
 	Declined        *TokenRanges `protobuf:"bytes,15,opt,name=declined,proto3" json:"declined,omitempty"`                              // query.Response.Declined
 	// query.Response.Open, with 16 bytes for each trace.
-	OpenHeld      []byte   `protobuf:"bytes,40,opt,name=open_held,json=openHeld,proto3" json:"open_held,omitempty"`
-	OpenInBlocks  []byte   `protobuf:"bytes,41,opt,name=open_in_blocks,json=openInBlocks,proto3" json:"open_in_blocks,omitempty"`
-	Located       *Located `protobuf:"bytes,42,opt,name=located,proto3" json:"located,omitempty"`
+	OpenHeld      []byte        `protobuf:"bytes,40,opt,name=open_held,json=openHeld,proto3" json:"open_held,omitempty"`
+	OpenInBlocks  []byte        `protobuf:"bytes,41,opt,name=open_in_blocks,json=openInBlocks,proto3" json:"open_in_blocks,omitempty"`
+	Located       *Located      `protobuf:"bytes,42,opt,name=located,proto3" json:"located,omitempty"`
+	OpenNew       []*TraceBatch `protobuf:"bytes,43,rep,name=open_new,json=openNew,proto3" json:"open_new,omitempty"`
+	OpenMore      bool          `protobuf:"varint,44,opt,name=open_more,json=openMore,proto3" json:"open_more,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *QueryResponse) Reset() {
 	*x = QueryResponse{}
-	mi := &file_peer_proto_msgTypes[21]
+	mi := &file_peer_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1880,7 +1976,7 @@ func (x *QueryResponse) String() string {
 func (*QueryResponse) ProtoMessage() {}
 
 func (x *QueryResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[21]
+	mi := &file_peer_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1893,7 +1989,7 @@ func (x *QueryResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueryResponse.ProtoReflect.Descriptor instead.
 func (*QueryResponse) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{21}
+	return file_peer_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *QueryResponse) GetResult() []byte {
@@ -2022,6 +2118,20 @@ func (x *QueryResponse) GetLocated() *Located {
 	return nil
 }
 
+func (x *QueryResponse) GetOpenNew() []*TraceBatch {
+	if x != nil {
+		return x.OpenNew
+	}
+	return nil
+}
+
+func (x *QueryResponse) GetOpenMore() bool {
+	if x != nil {
+		return x.OpenMore
+	}
+	return false
+}
+
 // Gap adds to a text in "missing" or "partial".
 type Gap struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -2034,7 +2144,7 @@ type Gap struct {
 
 func (x *Gap) Reset() {
 	*x = Gap{}
-	mi := &file_peer_proto_msgTypes[22]
+	mi := &file_peer_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2046,7 +2156,7 @@ func (x *Gap) String() string {
 func (*Gap) ProtoMessage() {}
 
 func (x *Gap) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[22]
+	mi := &file_peer_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2059,7 +2169,7 @@ func (x *Gap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Gap.ProtoReflect.Descriptor instead.
 func (*Gap) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{22}
+	return file_peer_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Gap) GetCode() uint32 {
@@ -2097,7 +2207,7 @@ type Stats struct {
 
 func (x *Stats) Reset() {
 	*x = Stats{}
-	mi := &file_peer_proto_msgTypes[23]
+	mi := &file_peer_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2109,7 +2219,7 @@ func (x *Stats) String() string {
 func (*Stats) ProtoMessage() {}
 
 func (x *Stats) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[23]
+	mi := &file_peer_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2122,7 +2232,7 @@ func (x *Stats) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Stats.ProtoReflect.Descriptor instead.
 func (*Stats) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{23}
+	return file_peer_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Stats) GetTraces() int64 {
@@ -2180,7 +2290,7 @@ type Attribute struct {
 
 func (x *Attribute) Reset() {
 	*x = Attribute{}
-	mi := &file_peer_proto_msgTypes[24]
+	mi := &file_peer_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2192,7 +2302,7 @@ func (x *Attribute) String() string {
 func (*Attribute) ProtoMessage() {}
 
 func (x *Attribute) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[24]
+	mi := &file_peer_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2205,7 +2315,7 @@ func (x *Attribute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Attribute.ProtoReflect.Descriptor instead.
 func (*Attribute) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{24}
+	return file_peer_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Attribute) GetKey() []byte {
@@ -2248,7 +2358,7 @@ type SearchResult struct {
 
 func (x *SearchResult) Reset() {
 	*x = SearchResult{}
-	mi := &file_peer_proto_msgTypes[25]
+	mi := &file_peer_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2260,7 +2370,7 @@ func (x *SearchResult) String() string {
 func (*SearchResult) ProtoMessage() {}
 
 func (x *SearchResult) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[25]
+	mi := &file_peer_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2273,7 +2383,7 @@ func (x *SearchResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SearchResult.ProtoReflect.Descriptor instead.
 func (*SearchResult) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{25}
+	return file_peer_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *SearchResult) GetTraces() []*TraceResult {
@@ -2314,13 +2424,14 @@ type TraceResult struct {
 	End           int64                  `protobuf:"varint,6,opt,name=end,proto3" json:"end,omitempty"`
 	Sets          []*SpanSet             `protobuf:"bytes,7,rep,name=sets,proto3" json:"sets,omitempty"`
 	Services      []*ServiceStats        `protobuf:"bytes,8,rep,name=services,proto3" json:"services,omitempty"`
+	Unsure        bool                   `protobuf:"varint,9,opt,name=unsure,proto3" json:"unsure,omitempty"` // search.Trace.Unsure
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *TraceResult) Reset() {
 	*x = TraceResult{}
-	mi := &file_peer_proto_msgTypes[26]
+	mi := &file_peer_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2332,7 +2443,7 @@ func (x *TraceResult) String() string {
 func (*TraceResult) ProtoMessage() {}
 
 func (x *TraceResult) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[26]
+	mi := &file_peer_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2345,7 +2456,7 @@ func (x *TraceResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TraceResult.ProtoReflect.Descriptor instead.
 func (*TraceResult) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{26}
+	return file_peer_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *TraceResult) GetId() []byte {
@@ -2404,6 +2515,13 @@ func (x *TraceResult) GetServices() []*ServiceStats {
 	return nil
 }
 
+func (x *TraceResult) GetUnsure() bool {
+	if x != nil {
+		return x.Unsure
+	}
+	return false
+}
+
 type SpanSet struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Matched       int64                  `protobuf:"varint,1,opt,name=matched,proto3" json:"matched,omitempty"`
@@ -2417,7 +2535,7 @@ type SpanSet struct {
 
 func (x *SpanSet) Reset() {
 	*x = SpanSet{}
-	mi := &file_peer_proto_msgTypes[27]
+	mi := &file_peer_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2429,7 +2547,7 @@ func (x *SpanSet) String() string {
 func (*SpanSet) ProtoMessage() {}
 
 func (x *SpanSet) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[27]
+	mi := &file_peer_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2442,7 +2560,7 @@ func (x *SpanSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SpanSet.ProtoReflect.Descriptor instead.
 func (*SpanSet) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{27}
+	return file_peer_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *SpanSet) GetMatched() int64 {
@@ -2493,7 +2611,7 @@ type SpanResult struct {
 
 func (x *SpanResult) Reset() {
 	*x = SpanResult{}
-	mi := &file_peer_proto_msgTypes[28]
+	mi := &file_peer_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2505,7 +2623,7 @@ func (x *SpanResult) String() string {
 func (*SpanResult) ProtoMessage() {}
 
 func (x *SpanResult) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[28]
+	mi := &file_peer_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2518,7 +2636,7 @@ func (x *SpanResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SpanResult.ProtoReflect.Descriptor instead.
 func (*SpanResult) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{28}
+	return file_peer_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *SpanResult) GetId() uint64 {
@@ -2569,7 +2687,7 @@ type ServiceStats struct {
 
 func (x *ServiceStats) Reset() {
 	*x = ServiceStats{}
-	mi := &file_peer_proto_msgTypes[29]
+	mi := &file_peer_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2581,7 +2699,7 @@ func (x *ServiceStats) String() string {
 func (*ServiceStats) ProtoMessage() {}
 
 func (x *ServiceStats) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[29]
+	mi := &file_peer_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2594,7 +2712,7 @@ func (x *ServiceStats) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServiceStats.ProtoReflect.Descriptor instead.
 func (*ServiceStats) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{29}
+	return file_peer_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *ServiceStats) GetName() []byte {
@@ -2648,7 +2766,7 @@ type MetricsResult struct {
 
 func (x *MetricsResult) Reset() {
 	*x = MetricsResult{}
-	mi := &file_peer_proto_msgTypes[30]
+	mi := &file_peer_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2660,7 +2778,7 @@ func (x *MetricsResult) String() string {
 func (*MetricsResult) ProtoMessage() {}
 
 func (x *MetricsResult) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[30]
+	mi := &file_peer_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2673,7 +2791,7 @@ func (x *MetricsResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MetricsResult.ProtoReflect.Descriptor instead.
 func (*MetricsResult) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{30}
+	return file_peer_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *MetricsResult) GetStart() int64 {
@@ -2750,7 +2868,7 @@ type Series struct {
 
 func (x *Series) Reset() {
 	*x = Series{}
-	mi := &file_peer_proto_msgTypes[31]
+	mi := &file_peer_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2762,7 +2880,7 @@ func (x *Series) String() string {
 func (*Series) ProtoMessage() {}
 
 func (x *Series) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[31]
+	mi := &file_peer_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2775,7 +2893,7 @@ func (x *Series) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Series.ProtoReflect.Descriptor instead.
 func (*Series) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{31}
+	return file_peer_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Series) GetLabels() []*Attribute {
@@ -2846,7 +2964,7 @@ type Exemplar struct {
 
 func (x *Exemplar) Reset() {
 	*x = Exemplar{}
-	mi := &file_peer_proto_msgTypes[32]
+	mi := &file_peer_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2858,7 +2976,7 @@ func (x *Exemplar) String() string {
 func (*Exemplar) ProtoMessage() {}
 
 func (x *Exemplar) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[32]
+	mi := &file_peer_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2871,7 +2989,7 @@ func (x *Exemplar) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Exemplar.ProtoReflect.Descriptor instead.
 func (*Exemplar) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{32}
+	return file_peer_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *Exemplar) GetLabels() []*Attribute {
@@ -2917,7 +3035,7 @@ type TagsResult struct {
 
 func (x *TagsResult) Reset() {
 	*x = TagsResult{}
-	mi := &file_peer_proto_msgTypes[33]
+	mi := &file_peer_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2929,7 +3047,7 @@ func (x *TagsResult) String() string {
 func (*TagsResult) ProtoMessage() {}
 
 func (x *TagsResult) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[33]
+	mi := &file_peer_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2942,7 +3060,7 @@ func (x *TagsResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagsResult.ProtoReflect.Descriptor instead.
 func (*TagsResult) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{33}
+	return file_peer_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *TagsResult) GetScopes() []*ScopeTags {
@@ -3004,7 +3122,7 @@ type ScopeTags struct {
 
 func (x *ScopeTags) Reset() {
 	*x = ScopeTags{}
-	mi := &file_peer_proto_msgTypes[34]
+	mi := &file_peer_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3016,7 +3134,7 @@ func (x *ScopeTags) String() string {
 func (*ScopeTags) ProtoMessage() {}
 
 func (x *ScopeTags) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[34]
+	mi := &file_peer_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3029,7 +3147,7 @@ func (x *ScopeTags) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScopeTags.ProtoReflect.Descriptor instead.
 func (*ScopeTags) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{34}
+	return file_peer_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *ScopeTags) GetScope() uint32 {
@@ -3062,7 +3180,7 @@ type TagValuesResult struct {
 
 func (x *TagValuesResult) Reset() {
 	*x = TagValuesResult{}
-	mi := &file_peer_proto_msgTypes[35]
+	mi := &file_peer_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3074,7 +3192,7 @@ func (x *TagValuesResult) String() string {
 func (*TagValuesResult) ProtoMessage() {}
 
 func (x *TagValuesResult) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[35]
+	mi := &file_peer_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3087,7 +3205,7 @@ func (x *TagValuesResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagValuesResult.ProtoReflect.Descriptor instead.
 func (*TagValuesResult) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{35}
+	return file_peer_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *TagValuesResult) GetValues() []*TagValue {
@@ -3157,7 +3275,7 @@ type TagValue struct {
 
 func (x *TagValue) Reset() {
 	*x = TagValue{}
-	mi := &file_peer_proto_msgTypes[36]
+	mi := &file_peer_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3169,7 +3287,7 @@ func (x *TagValue) String() string {
 func (*TagValue) ProtoMessage() {}
 
 func (x *TagValue) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[36]
+	mi := &file_peer_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3182,7 +3300,7 @@ func (x *TagValue) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagValue.ProtoReflect.Descriptor instead.
 func (*TagValue) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{36}
+	return file_peer_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *TagValue) GetType() uint32 {
@@ -3220,7 +3338,7 @@ type MetricsResult_Function struct {
 
 func (x *MetricsResult_Function) Reset() {
 	*x = MetricsResult_Function{}
-	mi := &file_peer_proto_msgTypes[39]
+	mi := &file_peer_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3232,7 +3350,7 @@ func (x *MetricsResult_Function) String() string {
 func (*MetricsResult_Function) ProtoMessage() {}
 
 func (x *MetricsResult_Function) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[39]
+	mi := &file_peer_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3245,7 +3363,7 @@ func (x *MetricsResult_Function) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MetricsResult_Function.ProtoReflect.Descriptor instead.
 func (*MetricsResult_Function) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{30, 0}
+	return file_peer_proto_rawDescGZIP(), []int{31, 0}
 }
 
 func (x *MetricsResult_Function) GetFunction() uint32 {
@@ -3347,13 +3465,27 @@ const file_peer_proto_rawDesc = "" +
 	"\tLateCheck\x12*\n" +
 	"\x04held\x18\x01 \x01(\v2\x16.ringctl.peer.v1.TimesR\x04held\x12\x16\n" +
 	"\x06blocks\x18\x02 \x03(\tR\x06blocks\x123\n" +
-	"\tin_blocks\x18\x03 \x01(\v2\x16.ringctl.peer.v1.TimesR\binBlocks\"\x9e\x01\n" +
+	"\tin_blocks\x18\x03 \x01(\v2\x16.ringctl.peer.v1.TimesR\binBlocks\"\xdf\x02\n" +
 	"\tOpenCheck\x12.\n" +
 	"\x06within\x18\x01 \x01(\v2\x16.ringctl.peer.v1.TimesR\x06within\x12\x1f\n" +
 	"\vheld_before\x18\x02 \x01(\x03R\n" +
 	"heldBefore\x12#\n" +
 	"\rblocks_before\x18\x03 \x01(\x03R\fblocksBefore\x12\x1b\n" +
-	"\tleave_out\x18\x04 \x01(\bR\bleaveOut\"\x82\x01\n" +
+	"\tleave_out\x18\x04 \x01(\bR\bleaveOut\x12\x1f\n" +
+	"\vknown_clear\x18\x05 \x03(\x06R\n" +
+	"knownClear\x12H\n" +
+	"\n" +
+	"known_open\x18\x06 \x03(\v2).ringctl.peer.v1.OpenCheck.KnownOpenEntryR\tknownOpen\x12\x16\n" +
+	"\x06report\x18\a \x01(\x03R\x06report\x1a<\n" +
+	"\x0eKnownOpenEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\x06R\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\fR\x05value:\x028\x01\"a\n" +
+	"\n" +
+	"TraceBatch\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\x06R\x03key\x12\x14\n" +
+	"\x05place\x18\x02 \x01(\x06R\x05place\x12\x19\n" +
+	"\bin_block\x18\x03 \x01(\bR\ainBlock\x12\x10\n" +
+	"\x03ids\x18\x04 \x01(\fR\x03ids\"\x82\x01\n" +
 	"\aLocated\x12<\n" +
 	"\x06blocks\x18\x01 \x03(\v2$.ringctl.peer.v1.Located.BlocksEntryR\x06blocks\x1a9\n" +
 	"\vBlocksEntry\x12\x10\n" +
@@ -3446,7 +3578,7 @@ const file_peer_proto_rawDesc = "" +
 	"\x04last\x18\x02 \x03(\rR\x04last\"4\n" +
 	"\bIDRanges\x12\x14\n" +
 	"\x05first\x18\x01 \x03(\fR\x05first\x12\x12\n" +
-	"\x04last\x18\x02 \x03(\fR\x04last\"\xc1\x05\n" +
+	"\x04last\x18\x02 \x03(\fR\x04last\"\x96\x06\n" +
 	"\rQueryResponse\x12\x16\n" +
 	"\x06result\x18\x01 \x01(\fR\x06result\x12\x18\n" +
 	"\amissing\x18\x02 \x03(\tR\amissing\x12\x1e\n" +
@@ -3469,7 +3601,9 @@ const file_peer_proto_rawDesc = "" +
 	"\bdeclined\x18\x0f \x01(\v2\x1c.ringctl.peer.v1.TokenRangesR\bdeclined\x12\x1b\n" +
 	"\topen_held\x18( \x01(\fR\bopenHeld\x12$\n" +
 	"\x0eopen_in_blocks\x18) \x01(\fR\fopenInBlocks\x122\n" +
-	"\alocated\x18* \x01(\v2\x18.ringctl.peer.v1.LocatedR\alocatedJ\x04\b\x03\x10\x04\"C\n" +
+	"\alocated\x18* \x01(\v2\x18.ringctl.peer.v1.LocatedR\alocated\x126\n" +
+	"\bopen_new\x18+ \x03(\v2\x1b.ringctl.peer.v1.TraceBatchR\aopenNew\x12\x1b\n" +
+	"\topen_more\x18, \x01(\bR\bopenMoreJ\x04\b\x03\x10\x04\"C\n" +
 	"\x03Gap\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\rR\x04code\x12\x12\n" +
 	"\x04text\x18\x02 \x01(\rR\x04text\x12\x14\n" +
@@ -3490,7 +3624,7 @@ const file_peer_proto_rawDesc = "" +
 	"\x06traces\x18\x01 \x03(\v2\x1c.ringctl.peer.v1.TraceResultR\x06traces\x12,\n" +
 	"\x05stats\x18\x02 \x01(\v2\x16.ringctl.peer.v1.StatsR\x05stats\x12\x18\n" +
 	"\apartial\x18\x03 \x03(\tR\apartial\x12(\n" +
-	"\x04gaps\x18\x04 \x03(\v2\x14.ringctl.peer.v1.GapR\x04gaps\"\x89\x02\n" +
+	"\x04gaps\x18\x04 \x03(\v2\x14.ringctl.peer.v1.GapR\x04gaps\"\xa1\x02\n" +
 	"\vTraceResult\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12\x19\n" +
 	"\bhas_root\x18\x02 \x01(\bR\ahasRoot\x12!\n" +
@@ -3499,7 +3633,8 @@ const file_peer_proto_rawDesc = "" +
 	"\x05start\x18\x05 \x01(\x03R\x05start\x12\x10\n" +
 	"\x03end\x18\x06 \x01(\x03R\x03end\x12,\n" +
 	"\x04sets\x18\a \x03(\v2\x18.ringctl.peer.v1.SpanSetR\x04sets\x129\n" +
-	"\bservices\x18\b \x03(\v2\x1d.ringctl.peer.v1.ServiceStatsR\bservices\"\xc2\x01\n" +
+	"\bservices\x18\b \x03(\v2\x1d.ringctl.peer.v1.ServiceStatsR\bservices\x12\x16\n" +
+	"\x06unsure\x18\t \x01(\bR\x06unsure\"\xc2\x01\n" +
 	"\aSpanSet\x12\x18\n" +
 	"\amatched\x18\x01 \x01(\x03R\amatched\x121\n" +
 	"\x05spans\x18\x02 \x03(\v2\x1b.ringctl.peer.v1.SpanResultR\x05spans\x12:\n" +
@@ -3601,7 +3736,7 @@ func file_peer_proto_rawDescGZIP() []byte {
 }
 
 var file_peer_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_peer_proto_msgTypes = make([]protoimpl.MessageInfo, 40)
+var file_peer_proto_msgTypes = make([]protoimpl.MessageInfo, 42)
 var file_peer_proto_goTypes = []any{
 	(Role)(0),                      // 0: ringctl.peer.v1.Role
 	(*PushRequest)(nil),            // 1: ringctl.peer.v1.PushRequest
@@ -3610,113 +3745,117 @@ var file_peer_proto_goTypes = []any{
 	(*QueryRequest)(nil),           // 4: ringctl.peer.v1.QueryRequest
 	(*LateCheck)(nil),              // 5: ringctl.peer.v1.LateCheck
 	(*OpenCheck)(nil),              // 6: ringctl.peer.v1.OpenCheck
-	(*Located)(nil),                // 7: ringctl.peer.v1.Located
-	(*Times)(nil),                  // 8: ringctl.peer.v1.Times
-	(*BlockList)(nil),              // 9: ringctl.peer.v1.BlockList
-	(*Split)(nil),                  // 10: ringctl.peer.v1.Split
-	(*SplitReport)(nil),            // 11: ringctl.peer.v1.SplitReport
-	(*JobRequest)(nil),             // 12: ringctl.peer.v1.JobRequest
-	(*SearchQuery)(nil),            // 13: ringctl.peer.v1.SearchQuery
-	(*Position)(nil),               // 14: ringctl.peer.v1.Position
-	(*MetricsQuery)(nil),           // 15: ringctl.peer.v1.MetricsQuery
-	(*Tally)(nil),                  // 16: ringctl.peer.v1.Tally
-	(*TagsQuery)(nil),              // 17: ringctl.peer.v1.TagsQuery
-	(*TagValuesQuery)(nil),         // 18: ringctl.peer.v1.TagValuesQuery
-	(*TagTraces)(nil),              // 19: ringctl.peer.v1.TagTraces
-	(*TokenRanges)(nil),            // 20: ringctl.peer.v1.TokenRanges
-	(*IDRanges)(nil),               // 21: ringctl.peer.v1.IDRanges
-	(*QueryResponse)(nil),          // 22: ringctl.peer.v1.QueryResponse
-	(*Gap)(nil),                    // 23: ringctl.peer.v1.Gap
-	(*Stats)(nil),                  // 24: ringctl.peer.v1.Stats
-	(*Attribute)(nil),              // 25: ringctl.peer.v1.Attribute
-	(*SearchResult)(nil),           // 26: ringctl.peer.v1.SearchResult
-	(*TraceResult)(nil),            // 27: ringctl.peer.v1.TraceResult
-	(*SpanSet)(nil),                // 28: ringctl.peer.v1.SpanSet
-	(*SpanResult)(nil),             // 29: ringctl.peer.v1.SpanResult
-	(*ServiceStats)(nil),           // 30: ringctl.peer.v1.ServiceStats
-	(*MetricsResult)(nil),          // 31: ringctl.peer.v1.MetricsResult
-	(*Series)(nil),                 // 32: ringctl.peer.v1.Series
-	(*Exemplar)(nil),               // 33: ringctl.peer.v1.Exemplar
-	(*TagsResult)(nil),             // 34: ringctl.peer.v1.TagsResult
-	(*ScopeTags)(nil),              // 35: ringctl.peer.v1.ScopeTags
-	(*TagValuesResult)(nil),        // 36: ringctl.peer.v1.TagValuesResult
-	(*TagValue)(nil),               // 37: ringctl.peer.v1.TagValue
-	nil,                            // 38: ringctl.peer.v1.QueryRequest.InputsEntry
-	nil,                            // 39: ringctl.peer.v1.Located.BlocksEntry
-	(*MetricsResult_Function)(nil), // 40: ringctl.peer.v1.MetricsResult.Function
+	(*TraceBatch)(nil),             // 7: ringctl.peer.v1.TraceBatch
+	(*Located)(nil),                // 8: ringctl.peer.v1.Located
+	(*Times)(nil),                  // 9: ringctl.peer.v1.Times
+	(*BlockList)(nil),              // 10: ringctl.peer.v1.BlockList
+	(*Split)(nil),                  // 11: ringctl.peer.v1.Split
+	(*SplitReport)(nil),            // 12: ringctl.peer.v1.SplitReport
+	(*JobRequest)(nil),             // 13: ringctl.peer.v1.JobRequest
+	(*SearchQuery)(nil),            // 14: ringctl.peer.v1.SearchQuery
+	(*Position)(nil),               // 15: ringctl.peer.v1.Position
+	(*MetricsQuery)(nil),           // 16: ringctl.peer.v1.MetricsQuery
+	(*Tally)(nil),                  // 17: ringctl.peer.v1.Tally
+	(*TagsQuery)(nil),              // 18: ringctl.peer.v1.TagsQuery
+	(*TagValuesQuery)(nil),         // 19: ringctl.peer.v1.TagValuesQuery
+	(*TagTraces)(nil),              // 20: ringctl.peer.v1.TagTraces
+	(*TokenRanges)(nil),            // 21: ringctl.peer.v1.TokenRanges
+	(*IDRanges)(nil),               // 22: ringctl.peer.v1.IDRanges
+	(*QueryResponse)(nil),          // 23: ringctl.peer.v1.QueryResponse
+	(*Gap)(nil),                    // 24: ringctl.peer.v1.Gap
+	(*Stats)(nil),                  // 25: ringctl.peer.v1.Stats
+	(*Attribute)(nil),              // 26: ringctl.peer.v1.Attribute
+	(*SearchResult)(nil),           // 27: ringctl.peer.v1.SearchResult
+	(*TraceResult)(nil),            // 28: ringctl.peer.v1.TraceResult
+	(*SpanSet)(nil),                // 29: ringctl.peer.v1.SpanSet
+	(*SpanResult)(nil),             // 30: ringctl.peer.v1.SpanResult
+	(*ServiceStats)(nil),           // 31: ringctl.peer.v1.ServiceStats
+	(*MetricsResult)(nil),          // 32: ringctl.peer.v1.MetricsResult
+	(*Series)(nil),                 // 33: ringctl.peer.v1.Series
+	(*Exemplar)(nil),               // 34: ringctl.peer.v1.Exemplar
+	(*TagsResult)(nil),             // 35: ringctl.peer.v1.TagsResult
+	(*ScopeTags)(nil),              // 36: ringctl.peer.v1.ScopeTags
+	(*TagValuesResult)(nil),        // 37: ringctl.peer.v1.TagValuesResult
+	(*TagValue)(nil),               // 38: ringctl.peer.v1.TagValue
+	nil,                            // 39: ringctl.peer.v1.QueryRequest.InputsEntry
+	nil,                            // 40: ringctl.peer.v1.OpenCheck.KnownOpenEntry
+	nil,                            // 41: ringctl.peer.v1.Located.BlocksEntry
+	(*MetricsResult_Function)(nil), // 42: ringctl.peer.v1.MetricsResult.Function
 }
 var file_peer_proto_depIdxs = []int32{
 	0,  // 0: ringctl.peer.v1.PushRequest.role:type_name -> ringctl.peer.v1.Role
 	2,  // 1: ringctl.peer.v1.PushRequest.placement:type_name -> ringctl.peer.v1.Placement
 	0,  // 2: ringctl.peer.v1.QueryRequest.role:type_name -> ringctl.peer.v1.Role
-	13, // 3: ringctl.peer.v1.QueryRequest.search:type_name -> ringctl.peer.v1.SearchQuery
-	15, // 4: ringctl.peer.v1.QueryRequest.metrics:type_name -> ringctl.peer.v1.MetricsQuery
-	17, // 5: ringctl.peer.v1.QueryRequest.tags:type_name -> ringctl.peer.v1.TagsQuery
-	18, // 6: ringctl.peer.v1.QueryRequest.tag_values:type_name -> ringctl.peer.v1.TagValuesQuery
-	10, // 7: ringctl.peer.v1.QueryRequest.split:type_name -> ringctl.peer.v1.Split
-	38, // 8: ringctl.peer.v1.QueryRequest.inputs:type_name -> ringctl.peer.v1.QueryRequest.InputsEntry
+	14, // 3: ringctl.peer.v1.QueryRequest.search:type_name -> ringctl.peer.v1.SearchQuery
+	16, // 4: ringctl.peer.v1.QueryRequest.metrics:type_name -> ringctl.peer.v1.MetricsQuery
+	18, // 5: ringctl.peer.v1.QueryRequest.tags:type_name -> ringctl.peer.v1.TagsQuery
+	19, // 6: ringctl.peer.v1.QueryRequest.tag_values:type_name -> ringctl.peer.v1.TagValuesQuery
+	11, // 7: ringctl.peer.v1.QueryRequest.split:type_name -> ringctl.peer.v1.Split
+	39, // 8: ringctl.peer.v1.QueryRequest.inputs:type_name -> ringctl.peer.v1.QueryRequest.InputsEntry
 	2,  // 9: ringctl.peer.v1.QueryRequest.placement:type_name -> ringctl.peer.v1.Placement
 	5,  // 10: ringctl.peer.v1.QueryRequest.late:type_name -> ringctl.peer.v1.LateCheck
 	6,  // 11: ringctl.peer.v1.QueryRequest.open:type_name -> ringctl.peer.v1.OpenCheck
-	8,  // 12: ringctl.peer.v1.LateCheck.held:type_name -> ringctl.peer.v1.Times
-	8,  // 13: ringctl.peer.v1.LateCheck.in_blocks:type_name -> ringctl.peer.v1.Times
-	8,  // 14: ringctl.peer.v1.OpenCheck.within:type_name -> ringctl.peer.v1.Times
-	39, // 15: ringctl.peer.v1.Located.blocks:type_name -> ringctl.peer.v1.Located.BlocksEntry
-	20, // 16: ringctl.peer.v1.Split.share:type_name -> ringctl.peer.v1.TokenRanges
-	4,  // 17: ringctl.peer.v1.JobRequest.request:type_name -> ringctl.peer.v1.QueryRequest
-	20, // 18: ringctl.peer.v1.SearchQuery.tokens:type_name -> ringctl.peer.v1.TokenRanges
-	21, // 19: ringctl.peer.v1.SearchQuery.ids:type_name -> ringctl.peer.v1.IDRanges
-	20, // 20: ringctl.peer.v1.SearchQuery.recent_block_tokens:type_name -> ringctl.peer.v1.TokenRanges
-	14, // 21: ringctl.peer.v1.SearchQuery.after:type_name -> ringctl.peer.v1.Position
-	20, // 22: ringctl.peer.v1.MetricsQuery.tokens:type_name -> ringctl.peer.v1.TokenRanges
-	21, // 23: ringctl.peer.v1.MetricsQuery.ids:type_name -> ringctl.peer.v1.IDRanges
-	20, // 24: ringctl.peer.v1.MetricsQuery.recent_block_tokens:type_name -> ringctl.peer.v1.TokenRanges
-	16, // 25: ringctl.peer.v1.MetricsQuery.recount:type_name -> ringctl.peer.v1.Tally
-	19, // 26: ringctl.peer.v1.TagsQuery.traces:type_name -> ringctl.peer.v1.TagTraces
-	19, // 27: ringctl.peer.v1.TagValuesQuery.traces:type_name -> ringctl.peer.v1.TagTraces
-	20, // 28: ringctl.peer.v1.TagTraces.tokens:type_name -> ringctl.peer.v1.TokenRanges
-	20, // 29: ringctl.peer.v1.TagTraces.recent_block_tokens:type_name -> ringctl.peer.v1.TokenRanges
-	21, // 30: ringctl.peer.v1.TagTraces.ids:type_name -> ringctl.peer.v1.IDRanges
-	23, // 31: ringctl.peer.v1.QueryResponse.gaps:type_name -> ringctl.peer.v1.Gap
-	11, // 32: ringctl.peer.v1.QueryResponse.split:type_name -> ringctl.peer.v1.SplitReport
-	8,  // 33: ringctl.peer.v1.QueryResponse.late:type_name -> ringctl.peer.v1.Times
-	20, // 34: ringctl.peer.v1.QueryResponse.declined:type_name -> ringctl.peer.v1.TokenRanges
-	7,  // 35: ringctl.peer.v1.QueryResponse.located:type_name -> ringctl.peer.v1.Located
-	27, // 36: ringctl.peer.v1.SearchResult.traces:type_name -> ringctl.peer.v1.TraceResult
-	24, // 37: ringctl.peer.v1.SearchResult.stats:type_name -> ringctl.peer.v1.Stats
-	23, // 38: ringctl.peer.v1.SearchResult.gaps:type_name -> ringctl.peer.v1.Gap
-	28, // 39: ringctl.peer.v1.TraceResult.sets:type_name -> ringctl.peer.v1.SpanSet
-	30, // 40: ringctl.peer.v1.TraceResult.services:type_name -> ringctl.peer.v1.ServiceStats
-	29, // 41: ringctl.peer.v1.SpanSet.spans:type_name -> ringctl.peer.v1.SpanResult
-	25, // 42: ringctl.peer.v1.SpanSet.attributes:type_name -> ringctl.peer.v1.Attribute
-	25, // 43: ringctl.peer.v1.SpanResult.attributes:type_name -> ringctl.peer.v1.Attribute
-	40, // 44: ringctl.peer.v1.MetricsResult.functions:type_name -> ringctl.peer.v1.MetricsResult.Function
-	24, // 45: ringctl.peer.v1.MetricsResult.stats:type_name -> ringctl.peer.v1.Stats
-	23, // 46: ringctl.peer.v1.MetricsResult.gaps:type_name -> ringctl.peer.v1.Gap
-	25, // 47: ringctl.peer.v1.Series.labels:type_name -> ringctl.peer.v1.Attribute
-	25, // 48: ringctl.peer.v1.Exemplar.labels:type_name -> ringctl.peer.v1.Attribute
-	35, // 49: ringctl.peer.v1.TagsResult.scopes:type_name -> ringctl.peer.v1.ScopeTags
-	24, // 50: ringctl.peer.v1.TagsResult.stats:type_name -> ringctl.peer.v1.Stats
-	23, // 51: ringctl.peer.v1.TagsResult.gaps:type_name -> ringctl.peer.v1.Gap
-	37, // 52: ringctl.peer.v1.TagValuesResult.values:type_name -> ringctl.peer.v1.TagValue
-	37, // 53: ringctl.peer.v1.TagValuesResult.next:type_name -> ringctl.peer.v1.TagValue
-	24, // 54: ringctl.peer.v1.TagValuesResult.stats:type_name -> ringctl.peer.v1.Stats
-	23, // 55: ringctl.peer.v1.TagValuesResult.gaps:type_name -> ringctl.peer.v1.Gap
-	9,  // 56: ringctl.peer.v1.QueryRequest.InputsEntry.value:type_name -> ringctl.peer.v1.BlockList
-	32, // 57: ringctl.peer.v1.MetricsResult.Function.series:type_name -> ringctl.peer.v1.Series
-	33, // 58: ringctl.peer.v1.MetricsResult.Function.exemplars:type_name -> ringctl.peer.v1.Exemplar
-	16, // 59: ringctl.peer.v1.MetricsResult.Function.tallies:type_name -> ringctl.peer.v1.Tally
-	1,  // 60: ringctl.peer.v1.Replica.Push:input_type -> ringctl.peer.v1.PushRequest
-	4,  // 61: ringctl.peer.v1.Replica.Query:input_type -> ringctl.peer.v1.QueryRequest
-	12, // 62: ringctl.peer.v1.Querier.RunJob:input_type -> ringctl.peer.v1.JobRequest
-	3,  // 63: ringctl.peer.v1.Replica.Push:output_type -> ringctl.peer.v1.PushResponse
-	22, // 64: ringctl.peer.v1.Replica.Query:output_type -> ringctl.peer.v1.QueryResponse
-	22, // 65: ringctl.peer.v1.Querier.RunJob:output_type -> ringctl.peer.v1.QueryResponse
-	63, // [63:66] is the sub-list for method output_type
-	60, // [60:63] is the sub-list for method input_type
-	60, // [60:60] is the sub-list for extension type_name
-	60, // [60:60] is the sub-list for extension extendee
-	0,  // [0:60] is the sub-list for field type_name
+	9,  // 12: ringctl.peer.v1.LateCheck.held:type_name -> ringctl.peer.v1.Times
+	9,  // 13: ringctl.peer.v1.LateCheck.in_blocks:type_name -> ringctl.peer.v1.Times
+	9,  // 14: ringctl.peer.v1.OpenCheck.within:type_name -> ringctl.peer.v1.Times
+	40, // 15: ringctl.peer.v1.OpenCheck.known_open:type_name -> ringctl.peer.v1.OpenCheck.KnownOpenEntry
+	41, // 16: ringctl.peer.v1.Located.blocks:type_name -> ringctl.peer.v1.Located.BlocksEntry
+	21, // 17: ringctl.peer.v1.Split.share:type_name -> ringctl.peer.v1.TokenRanges
+	4,  // 18: ringctl.peer.v1.JobRequest.request:type_name -> ringctl.peer.v1.QueryRequest
+	21, // 19: ringctl.peer.v1.SearchQuery.tokens:type_name -> ringctl.peer.v1.TokenRanges
+	22, // 20: ringctl.peer.v1.SearchQuery.ids:type_name -> ringctl.peer.v1.IDRanges
+	21, // 21: ringctl.peer.v1.SearchQuery.recent_block_tokens:type_name -> ringctl.peer.v1.TokenRanges
+	15, // 22: ringctl.peer.v1.SearchQuery.after:type_name -> ringctl.peer.v1.Position
+	21, // 23: ringctl.peer.v1.MetricsQuery.tokens:type_name -> ringctl.peer.v1.TokenRanges
+	22, // 24: ringctl.peer.v1.MetricsQuery.ids:type_name -> ringctl.peer.v1.IDRanges
+	21, // 25: ringctl.peer.v1.MetricsQuery.recent_block_tokens:type_name -> ringctl.peer.v1.TokenRanges
+	17, // 26: ringctl.peer.v1.MetricsQuery.recount:type_name -> ringctl.peer.v1.Tally
+	20, // 27: ringctl.peer.v1.TagsQuery.traces:type_name -> ringctl.peer.v1.TagTraces
+	20, // 28: ringctl.peer.v1.TagValuesQuery.traces:type_name -> ringctl.peer.v1.TagTraces
+	21, // 29: ringctl.peer.v1.TagTraces.tokens:type_name -> ringctl.peer.v1.TokenRanges
+	21, // 30: ringctl.peer.v1.TagTraces.recent_block_tokens:type_name -> ringctl.peer.v1.TokenRanges
+	22, // 31: ringctl.peer.v1.TagTraces.ids:type_name -> ringctl.peer.v1.IDRanges
+	24, // 32: ringctl.peer.v1.QueryResponse.gaps:type_name -> ringctl.peer.v1.Gap
+	12, // 33: ringctl.peer.v1.QueryResponse.split:type_name -> ringctl.peer.v1.SplitReport
+	9,  // 34: ringctl.peer.v1.QueryResponse.late:type_name -> ringctl.peer.v1.Times
+	21, // 35: ringctl.peer.v1.QueryResponse.declined:type_name -> ringctl.peer.v1.TokenRanges
+	8,  // 36: ringctl.peer.v1.QueryResponse.located:type_name -> ringctl.peer.v1.Located
+	7,  // 37: ringctl.peer.v1.QueryResponse.open_new:type_name -> ringctl.peer.v1.TraceBatch
+	28, // 38: ringctl.peer.v1.SearchResult.traces:type_name -> ringctl.peer.v1.TraceResult
+	25, // 39: ringctl.peer.v1.SearchResult.stats:type_name -> ringctl.peer.v1.Stats
+	24, // 40: ringctl.peer.v1.SearchResult.gaps:type_name -> ringctl.peer.v1.Gap
+	29, // 41: ringctl.peer.v1.TraceResult.sets:type_name -> ringctl.peer.v1.SpanSet
+	31, // 42: ringctl.peer.v1.TraceResult.services:type_name -> ringctl.peer.v1.ServiceStats
+	30, // 43: ringctl.peer.v1.SpanSet.spans:type_name -> ringctl.peer.v1.SpanResult
+	26, // 44: ringctl.peer.v1.SpanSet.attributes:type_name -> ringctl.peer.v1.Attribute
+	26, // 45: ringctl.peer.v1.SpanResult.attributes:type_name -> ringctl.peer.v1.Attribute
+	42, // 46: ringctl.peer.v1.MetricsResult.functions:type_name -> ringctl.peer.v1.MetricsResult.Function
+	25, // 47: ringctl.peer.v1.MetricsResult.stats:type_name -> ringctl.peer.v1.Stats
+	24, // 48: ringctl.peer.v1.MetricsResult.gaps:type_name -> ringctl.peer.v1.Gap
+	26, // 49: ringctl.peer.v1.Series.labels:type_name -> ringctl.peer.v1.Attribute
+	26, // 50: ringctl.peer.v1.Exemplar.labels:type_name -> ringctl.peer.v1.Attribute
+	36, // 51: ringctl.peer.v1.TagsResult.scopes:type_name -> ringctl.peer.v1.ScopeTags
+	25, // 52: ringctl.peer.v1.TagsResult.stats:type_name -> ringctl.peer.v1.Stats
+	24, // 53: ringctl.peer.v1.TagsResult.gaps:type_name -> ringctl.peer.v1.Gap
+	38, // 54: ringctl.peer.v1.TagValuesResult.values:type_name -> ringctl.peer.v1.TagValue
+	38, // 55: ringctl.peer.v1.TagValuesResult.next:type_name -> ringctl.peer.v1.TagValue
+	25, // 56: ringctl.peer.v1.TagValuesResult.stats:type_name -> ringctl.peer.v1.Stats
+	24, // 57: ringctl.peer.v1.TagValuesResult.gaps:type_name -> ringctl.peer.v1.Gap
+	10, // 58: ringctl.peer.v1.QueryRequest.InputsEntry.value:type_name -> ringctl.peer.v1.BlockList
+	33, // 59: ringctl.peer.v1.MetricsResult.Function.series:type_name -> ringctl.peer.v1.Series
+	34, // 60: ringctl.peer.v1.MetricsResult.Function.exemplars:type_name -> ringctl.peer.v1.Exemplar
+	17, // 61: ringctl.peer.v1.MetricsResult.Function.tallies:type_name -> ringctl.peer.v1.Tally
+	1,  // 62: ringctl.peer.v1.Replica.Push:input_type -> ringctl.peer.v1.PushRequest
+	4,  // 63: ringctl.peer.v1.Replica.Query:input_type -> ringctl.peer.v1.QueryRequest
+	13, // 64: ringctl.peer.v1.Querier.RunJob:input_type -> ringctl.peer.v1.JobRequest
+	3,  // 65: ringctl.peer.v1.Replica.Push:output_type -> ringctl.peer.v1.PushResponse
+	23, // 66: ringctl.peer.v1.Replica.Query:output_type -> ringctl.peer.v1.QueryResponse
+	23, // 67: ringctl.peer.v1.Querier.RunJob:output_type -> ringctl.peer.v1.QueryResponse
+	65, // [65:68] is the sub-list for method output_type
+	62, // [62:65] is the sub-list for method input_type
+	62, // [62:62] is the sub-list for extension type_name
+	62, // [62:62] is the sub-list for extension extendee
+	0,  // [0:62] is the sub-list for field type_name
 }
 
 func init() { file_peer_proto_init() }
@@ -3737,7 +3876,7 @@ func file_peer_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_peer_proto_rawDesc), len(file_peer_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   40,
+			NumMessages:   42,
 			NumExtensions: 0,
 			NumServices:   2,
 		},
