@@ -84,7 +84,7 @@ const scenarios = {
     await shows('#sign-in', 'does not permit access to tenant "hostile"');
     await signIn('', shopToken);
     await shows('#switch', 'Tenant: shop');
-    assert.equal(page.url(), `${base}/`);
+    assert.equal(page.url(), `${base}/?tenant=shop`);
   },
 
   async 'leads to the cause in one step, and to its span in three'() {
