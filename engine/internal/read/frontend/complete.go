@@ -38,6 +38,32 @@ func (s *session) completeTraces(req query.Request, w timeRange, found *result) 
 	return nil
 }
 
+// streamCompleteTraces makes the next runs complete each trace before they send it in a partial result. Grafana keeps
+// the first version of a trace that it gets, so a later one could not correct its root or its counts.
+func (s *session) streamCompleteTraces(req query.Request, w timeRange) (end func()) {
+	send, seen := s.onPartial, map[trace.ID]bool{}
+	if send == nil {
+		return func() {}
+	}
+	s.onPartial = func(sum *result) error {
+		part := *sum
+		part.Response = &query.Response{Search: &search.Result{Stats: sum.Search.Stats}}
+		for _, t := range sum.Search.Traces {
+			if !seen[t.ID] {
+				seen[t.ID], part.Search.Traces = true, append(part.Search.Traces, t)
+			}
+		}
+		if err := s.completeTraces(req, w, &part); err != nil {
+			return err
+		}
+		if len(part.Gaps()) > 0 { // the last message has them, or the query fails
+			part.Search.Traces = nil
+		}
+		return send(&part)
+	}
+	return func() { s.onPartial = send }
+}
+
 // completeBatch gets the summaries of the traces, and then the matching spans of those that have grown.
 func (s *session) completeBatch(req query.Request, w timeRange, found *result, traces map[trace.ID]*search.Trace) error {
 	summaries, err := s.searchTraces(search.Request{Query: "{}", SpansPerSet: 1, Tenant: req.Tenant}, w, traces, found)

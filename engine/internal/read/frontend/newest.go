@@ -24,6 +24,7 @@ func (s *session) runNewestFirst(req query.Request, w timeRange) (*result, error
 	if req.Search == nil || query.NeedsWholeTraces(req.Search.Query) {
 		return s.runTenant(req, w)
 	}
+	defer s.streamCompleteTraces(req, w)()
 	found := s.searchNewest(req, w)
 	if found == nil {
 		var err error

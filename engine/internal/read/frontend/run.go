@@ -26,8 +26,8 @@ func (r *result) missing() []string { return gap.Summary(r.Gaps()) }
 
 // run executes a request for the tenants of the session, one after the other.
 func (s *session) run(req query.Request, w timeRange) (*result, error) {
-	if len(s.tenants) > 1 && req.Metrics != nil {
-		s.onPartial = nil // values of one tenant would replace those of another
+	if len(s.tenants) > 1 && (req.Metrics != nil || req.Search != nil) {
+		s.onPartial = nil // the values and traces of one tenant lack the spans of the others
 	}
 	s.text, s.window = textOf(&req), w
 	apart, err := s.checkTenantsApart(&req)

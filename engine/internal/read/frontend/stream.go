@@ -108,13 +108,14 @@ func (q streamingQuerier) Search(r *tempopb.SearchRequest, stream grpc.ServerStr
 			return badRequest("limit %d, spans per span set %d: at most %d and %d", req.Limit, req.SpansPerSet, q.f.cfg.MaxLimit, q.f.cfg.Results.MaxSpansPerSet)
 		}
 		sent := sentTraces{}
-		s.onPartial = func(found *result) error { return sent.send(stream, found, s.limits.padTraceIDs) }
+		send := func(found *result) error { return sent.send(stream, found, s.limits.padTraceIDs) }
+		s.onPartial = send
 		found, err := s.search(req, w)
 		if err != nil {
 			return err
 		}
 		s.countPartial(found.missing())
-		return s.onPartial(found)
+		return send(found)
 	})
 }
 

@@ -21,6 +21,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/query/querytest"
 	"github.com/ringctl/ringctl/engine/internal/query/search"
 	"github.com/ringctl/ringctl/engine/internal/read/frontend/tempopb"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 func streamingClient(t *testing.T, f *Frontend) tempopb.StreamingQuerierClient {
@@ -223,5 +224,32 @@ func TestInterimSeriesAreNeverWithdrawn(t *testing.T) {
 		if err != nil {
 			t.Errorf("%s: %v", text, err)
 		}
+	}
+}
+
+// Grafana ignores a trace that it has got before.
+func TestStreamedTraceIsCompleteAtOnce(t *testing.T) {
+	withSpans := func(n int) *query.Response {
+		found := search.Trace{ID: trace.ID{1}, Services: []search.ServiceStats{{Name: "cart", Spans: n}}}
+		return &query.Response{Search: &search.Result{Traces: []search.Trace{found}}}
+	}
+	s := &stub{addrs: []string{"q1"}, blocks: []Block{{ID: "b1", End: 5}}}
+	s.run = func(ctx context.Context, _ string, job *query.Job) (*query.Response, error) {
+		switch {
+		case job.Search.IDs != nil:
+			return withSpans(3), nil
+		case job.Recent:
+			return withSpans(1), nil
+		}
+		<-ctx.Done()
+		return nil, ctx.Err()
+	}
+	stream, err := streamingClient(t, frontendOf(s, Config{})).Search(t.Context(), &tempopb.SearchRequest{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	first, err := stream.Recv()
+	if err != nil || len(first.GetTraces()) != 1 || first.GetTraces()[0].GetServiceStats()["cart"].GetSpanCount() != 3 {
+		t.Errorf("got %v and %v, want a trace with 3 spans", first, err)
 	}
 }
