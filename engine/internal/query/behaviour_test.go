@@ -89,7 +89,8 @@ func TestTraceOfAnAnswer(t *testing.T) {
 // Replicas whose token ranges form the whole ring return every span once.
 func TestTokenRanges(t *testing.T) {
 	otlp := querytest.Random(3, 40)
-	all := querytest.Canonical(find(t, []columnar.Source{memory(t, otlp...)}, search.Request{Query: "{ } | count() > 2", Limit: 1000}))
+	all := querytest.Canonical(
+		find(t, []columnar.Source{memory(t, otlp...)}, search.Request{Query: "{ } | count() > 2", Limit: 1000}))
 	r := rand.New(rand.NewSource(1))
 	cuts := []uint32{0, r.Uint32() / 2, 1<<31 + r.Uint32()/2}
 	sum := &search.Result{}

@@ -44,7 +44,8 @@ func decodeOpenCheck(c *peerpb.OpenCheck) (_ *query.OpenCheck, err error) {
 		out.Known[key] = nil
 	}
 	for key, joined := range c.GetKnownOpen() {
-		if out.Known[key], err = cutIDs(joined); err != nil {
+		out.Known[key], err = cutIDs(joined)
+		if err != nil {
 			return nil, err
 		}
 	}

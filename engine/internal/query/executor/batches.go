@@ -17,8 +17,8 @@ import (
 	"github.com/ringctl/ringctl/internal/support/panics"
 )
 
-// batchRows is the number of rows of a head whose traces form a [query.TraceBatch]. While spans arrive, each query lists
-// the last batch again. Smaller batches would make the list of the known ones longer.
+// batchRows is the number of rows of a head whose traces form a [query.TraceBatch]. While spans arrive, each query
+// lists the last batch again. Smaller batches would make the list of the known ones longer.
 const batchRows = 4096
 
 // growingSegment is a snapshot of a head. Snapshots with one lineage have the same span in each row that both have.

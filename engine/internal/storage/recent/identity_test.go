@@ -259,7 +259,8 @@ func TestOddTimesHarmNoOtherSpan(t *testing.T) {
 func TestLongSpanIsFoundInItsMiddle(t *testing.T) {
 	const now, day = int64(1_800_000_000e9), int64(24 * time.Hour)
 	var spans trace.Builder
-	spans.AddSpan(&trace.Span{TraceID: trace.ID{1}, SpanID: trace.SpanID{1}, Start: uint64(now - 40*day), End: uint64(now)})
+	const start = uint64(now - 40*day)
+	spans.AddSpan(&trace.Span{TraceID: trace.ID{1}, SpanID: trace.SpanID{1}, Start: start, End: uint64(now)})
 	spans.AddSpan(&trace.Span{TraceID: trace.ID{2}, SpanID: trace.SpanID{1}, Start: uint64(day), End: uint64(day)})
 	dir := t.TempDir()
 	first := sealed(t, dir, headOf(t, [][]byte{spans.Append(nil)}).cols, block.WriterOptions{})

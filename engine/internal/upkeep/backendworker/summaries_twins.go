@@ -16,8 +16,8 @@ import (
 )
 
 // The trace IDs of an hour are compared with the IDs of the nearest other blocks. Comparing all blocks would cost many
-// times as much as all merges. The bounds are the number of blocks, and their traces as a multiple of the hour's traces.
-// A small tenant may exceed that multiple.
+// times as much as all merges. The bounds are the number of blocks, and their traces as a multiple of the hour's
+// traces. A small tenant may exceed that multiple.
 const twinBlocks, twinFactor, twinTraces = 48, 4, 1 << 20
 
 // findFarTwins notes the hours of [summary.FarTwins], and removes their summaries unless these have the mark.

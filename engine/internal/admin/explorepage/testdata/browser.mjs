@@ -179,7 +179,7 @@ const scenarios = {
     const service = `${base}/?service=payment`;
     await open(`${base}/`);
     await follow('payment');
-    assert.equal(page.url(), service);
+    assert.equal(page.url(), `${service}&tenant=shop`);
     await look('service');
     await drag('Distribution', [0.6, 0.02], [0.99, 0.4]);
     await shows('.summary', 'that took more than');
@@ -238,7 +238,7 @@ const scenarios = {
     assert.notEqual(await text('.traces code'), first);
     await enter('#search', '{ status = ');
     await shows('.problem', 'parse error at line 1');
-    await enter('#search', 'abc123');
+    await enter('#search', 'abc123abc123abc1');
     await shows('.problem', 'not found');
   },
 
