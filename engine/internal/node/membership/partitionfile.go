@@ -31,24 +31,37 @@ func loadPartition(path string, id int32) (s savedPartition) {
 	return s
 }
 
-// restore gives a partition that this owner has just created its saved state, if the ring was lost. A ring that has
-// an older partition was not lost. An operator has then removed the partition, and its new life begins as PENDING.
-func (s savedPartition) restore(d *partition.Desc, now time.Time) {
-	for id, other := range d.Partitions {
-		if id != s.Partition && other.State != partition.Deleted && other.StateTimestamp <= s.At {
-			return
+// restore gives the partition its saved state at the first look of this owner, if the ring was lost in the meantime.
+// Another owner may have created the partition again, on a new disk that knows nothing.
+//
+// A ring that has an entry from before the saving was not lost, so an operator has changed or removed the partition
+// while this owner was down. Nor does it touch a partition whose lock has a time: an operator has set that, or an owner
+// that was back earlier, and the operator may have changed the state since.
+func (s savedPartition) restore(d *partition.Desc, now time.Time) (changed bool) {
+	p := d.Partitions[s.Partition]
+	for _, other := range d.Partitions {
+		if other.State != partition.Deleted && other.StateTimestamp <= s.At && other.StateTimestamp < now.Unix() {
+			return false
 		}
 	}
-	p := d.Partitions[s.Partition]
+	for _, o := range d.Owners {
+		if o.UpdatedTimestamp <= s.At && o.UpdatedTimestamp < now.Unix() {
+			return false
+		}
+	}
+	if p.StateChangeLockedTimestamp != 0 {
+		return false
+	}
+	state := partition.Active
 	if s.Inactive {
-		p.State = partition.Inactive
-	} else {
-		p.State = partition.Active
+		state = partition.Inactive
 	}
-	if s.Locked {
-		p.StateChangeLocked, p.StateChangeLockedTimestamp = true, now.Unix()
+	if p.State != state {
+		p.State, p.StateTimestamp = state, max(now.Unix(), p.StateTimestamp+1)
 	}
+	p.StateChangeLocked, p.StateChangeLockedTimestamp = s.Locked, now.Unix()
 	d.Partitions[s.Partition] = p
+	return true
 }
 
 // save follows the partition with the file. After an error, the next call tries again.

@@ -40,6 +40,12 @@ func (s partitionState) reconcile(d *partition.Desc, now time.Time) (partitionSt
 	if ok, err := s.ensurePartition(d, now, &e); !ok || err != nil {
 		return s, e, err
 	}
+	if !s.seen && s.saved.isSet() && s.saved.restore(d, now) {
+		p := d.Partitions[id]
+		e.changed = true
+		e.record(EventChanged, partitionLabel(id), "state", p.State.String(), "was", "lost with the ring",
+			"locked", p.StateChangeLocked)
+	}
 	s.reactivate(d, now, &e)
 	s.ensureOwner(d, now, &e)
 	s.recordChange(d.Partitions[id], &e)
@@ -106,9 +112,6 @@ func (s *partitionState) ensurePartition(d *partition.Desc, now time.Time, e *ef
 	delete(d.Partitions, id) // a tombstone, in stores that return them
 	if _, err := partition.AddPartition(d, id, state, now); err != nil {
 		return false, err
-	}
-	if !s.seen && s.saved.isSet() {
-		s.saved.restore(d, now)
 	}
 	e.changed = true
 	e.record(EventCreated, partitionLabel(id), "state", d.Partitions[id].State.String())
