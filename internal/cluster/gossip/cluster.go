@@ -146,7 +146,7 @@ func (c Config) nodeTLS(log *slog.Logger) (func() *tls.Config, error) {
 }
 
 func nodeName(cfg Config) (string, error) {
-	name := cfg.NodeName
+	name := cmp.Or(cfg.NodeName, cfg.Instance)
 	if name == "" {
 		var err error
 		if name, err = os.Hostname(); err != nil {

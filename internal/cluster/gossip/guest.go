@@ -68,10 +68,7 @@ type Guest struct {
 	err    error
 }
 
-const (
-	guestLeave    = 5 * time.Second
-	guestExchange = 2 * time.Minute
-)
+const guestLeave = 5 * time.Second
 
 // JoinAsGuest verifies that the cluster can reach this program, and joins. If joining fails afterwards, the guest
 // leaves again. Always call Leave.
@@ -105,8 +102,9 @@ func joinAsGuest(ctx context.Context, cfg GuestConfig, log *slog.Logger, nw Netw
 	if len(cfg.Codecs) > 0 {
 		mc.DelegateProtocolMax = shortVersion
 	}
-	// A full exchange restores a guest that nodes have lost. They send their state often enough by themselves.
-	mc.PushPullInterval = guestExchange
+	// Never start an exchange. A guest does not notice that nodes end, so it would give its list of dead nodes to a
+	// cluster that has restarted at the same addresses. A guest that the nodes have lost joins as a new one.
+	mc.PushPullInterval = 0
 	// Never probe: a guest that cannot reach a node would report it as dead to all. With 0, memberlist would treat
 	// every suspect node as dead at once.
 	mc.ProbeInterval = 24 * time.Hour
