@@ -17,7 +17,9 @@ import (
 	"slices"
 	"strings"
 	"syscall"
+	"time"
 
+	"github.com/ringctl/ringctl/internal/support/clock"
 	"github.com/ringctl/ringctl/internal/testing/terminal"
 )
 
@@ -131,7 +133,7 @@ func (s *studio) one(ctx context.Context, st step) error {
 	if st.name == "" && !st.story {
 		return nil
 	}
-	screen, err := s.term.Styled(ctx)
+	screen, err := s.wholeFrame(ctx)
 	if err != nil {
 		return err
 	}
@@ -142,6 +144,23 @@ func (s *studio) one(ctx context.Context, st step) error {
 		return nil
 	}
 	return s.write(st.name, svg(s.paper, screen, st.title))
+}
+
+// framePause is longer than the dashboard takes to draw a frame.
+const framePause = 100 * time.Millisecond
+
+// wholeFrame returns the screen once it stands still. A capture in the middle of a frame would mix two frames.
+func (s *studio) wholeFrame(ctx context.Context) (string, error) {
+	for last := ""; ; {
+		screen, err := s.term.Styled(ctx)
+		if err != nil || screen == last {
+			return screen, err
+		}
+		last = screen
+		if err := clock.Sleep(ctx, framePause); err != nil {
+			return "", err
+		}
+	}
 }
 
 func (s *studio) write(name, picture string) error {
