@@ -27,6 +27,8 @@ type ApplyOptions struct {
 	Sent func(members []string)
 	// Every is the poll interval of a drain or a job; zero is 5 s for a partition, otherwise 1 s.
 	Every time.Duration
+	// Actor and Reason go into the audit log of a tempod if the change gives up spans.
+	Actor, Reason string
 }
 
 const defaultWait = 30 * time.Second
@@ -34,9 +36,10 @@ const defaultWait = 30 * time.Second
 // readBackPauses are the pauses between the polls of readBack.
 var readBackPauses = backoff.Policy{First: 200 * time.Millisecond, Max: 2 * time.Second}
 
-// Apply carries out a plan. It reads the ring again and refuses if an entry has changed, sends each entry as one message to
-// every node, and polls the nodes until all of them agree. With [model.CodeNotConverged] the result is valid and names the
-// nodes that do not agree yet.
+// Apply carries out a plan. However long ago the plan was made, the change is checked again and gets its time now.
+// Apply refuses if an entry has changed, or if a check speaks against the change that did not when it was confirmed. It
+// sends each entry as one message to every node, and polls the nodes until all of them agree. With
+// [model.CodeNotConverged] the result is valid and names the nodes that do not agree yet.
 func (c *Client) Apply(ctx context.Context, p *Plan, o ApplyOptions) (*Result, error) {
 	if err := p.Allowed(o.Force); err != nil {
 		return nil, err
@@ -54,15 +57,23 @@ func (c *Client) Apply(ctx context.Context, p *Plan, o ApplyOptions) (*Result, e
 	if p.drain != nil {
 		return c.applyDrain(ctx, p, o)
 	}
-	if err := c.recheck(ctx, p); err != nil {
+	p, r, err := c.renew(ctx, p, o.Force)
+	if err != nil {
 		return nil, err
 	}
-	if err := c.forgetDisks(ctx, p); err != nil {
+	if err := c.forgetDisks(ctx, p, o); err != nil {
 		return nil, err
 	}
 	res := &Result{Plan: p, Total: len(p.targets)}
 	start := time.Now()
-	sent, err := source.Deliver(ctx, c.source, p.targets, p.changes()...)
+	gossiped, err := r.writeInHost(ctx, p.changes())
+	if err != nil {
+		return nil, model.Fail(model.CodeNoView, string(p.Action)+" "+p.Ring, "", "cannot change the ring: %w", err)
+	}
+	if r.host != nil && len(gossiped) == 0 {
+		return &Result{Plan: p, Sent: r.Names()[:1], Converged: 1, Total: 1}, nil
+	}
+	sent, err := source.Deliver(ctx, c.source, p.targets, gossiped...)
 	res.Sent = sent
 	if len(sent) == 0 {
 		return nil, model.Fail(model.CodeNoView, string(p.Action)+" "+p.Ring, "", "no node accepted the change: %w", err)
@@ -79,31 +90,6 @@ func (c *Client) Apply(ctx context.Context, p *Plan, o ApplyOptions) (*Result, e
 	err = p.readBack(ctx, c.source, o, res)
 	res.Took = model.Duration(time.Since(start))
 	return res, err
-}
-
-// recheck refuses a plan whose entries have changed since it was made.
-func (c *Client) recheck(ctx context.Context, p *Plan) error {
-	r, err := c.readForPlan(ctx)
-	if err != nil {
-		return err
-	}
-	for i := range p.Steps {
-		s := &p.Steps[i]
-		if s.Skip || s.ofDisk {
-			continue
-		}
-		if now := r.fingerprint(cmp.Or(s.Key, p.Key), cmp.Or(s.Action, p.Action), s); now != s.Fingerprint {
-			return model.Fail(model.CodeRefused, string(p.Action)+" "+s.ID, "check the entry and repeat the command",
-				"the entry has changed since the plan was made (it was: %s)", s.Before)
-		}
-	}
-	// Nodes that were read for the plan must agree, even if they do not respond now.
-	for _, t := range r.Targets {
-		if !slices.Contains(p.targets, t) {
-			p.targets = append(p.targets, t)
-		}
-	}
-	return nil
 }
 
 // readBack polls the targets until all of them have all changes, or the time is up.
@@ -160,7 +146,7 @@ func (p *Plan) missing(ctx context.Context, from source.Source, t source.Target)
 	s := view.Decode()
 	var out []Laggard
 	for _, step := range p.Steps {
-		if step.Skip {
+		if step.Skip || step.inHost {
 			continue
 		}
 		if has, ok := step.done(s); !ok {

@@ -48,6 +48,7 @@ func New(cfg Config) (*Client, error) {
 		ReplicationFactor: cfg.ReplicationFactor, ZoneAware: cfg.ZoneAware, ExtendWrites: cfg.ExtendWrites,
 		AssumeReady: cfg.AssumeReady,
 	}}
+	c.cluster.Hosted = cfg.Host != nil
 	c.watcher.Cluster = c.cluster
 	c.topic = &topic.Reader{Net: n, Prober: c.prober, KafkaConfig: cfg.KafkaConfig,
 		URLs: n.TakeLogins(slices.Concat(cfg.KafkaStatus, cfg.HTTP))}

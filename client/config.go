@@ -119,6 +119,8 @@ type Config struct {
 	// Pods is the platform of a cluster that is reached in another way, such as by Consul. It shows the volumes of the
 	// processes and the guard.
 	Pods Platform
+	// Host is set by tempod for its own pages.
+	Host Host
 }
 
 // validate returns all faults of the configuration.

@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -52,8 +53,8 @@ const (
 	DrainQuiet DrainStage = jobs.StageQuiet
 	// DrainBlocks waits until the owners confirm that blocks hold all data.
 	DrainBlocks DrainStage = jobs.StageBlocks
-	// DrainOwners waits until the owners have left the ring. An operator stops them. On Tempo it follows the
-	// removal, because every query fails while a partition has no owner.
+	// DrainOwners waits until the owners have left the ring. An operator stops them, and a drain that removes the
+	// partition forgets them. On Tempo it follows the removal, because every query fails while a partition has no owner.
 	DrainOwners DrainStage = "owners"
 	// DrainViews waits until every node can be read, so that none can restore the partition.
 	DrainViews DrainStage = "views"
@@ -100,6 +101,8 @@ type DrainStatus struct {
 	ownerRing   string   // the key of the instance ring of its owners
 	ownLock     bool     // it was locked together with its deactivation
 	stale       []string // owners without an instance
+	instances   []string // of all owners
+	anyRuns     bool     // some view has no evidence that an owner is down
 	views       int      // views with the ring
 	inactive    int      // views in which the partition takes no new data
 
@@ -120,6 +123,8 @@ func (s *DrainStatus) due(req DrainRequest) Action {
 		return Deactivate
 	case s.Safe && req.Remove && s.State != StateGone:
 		return RemovePartition
+	case req.Remove && s.State == "INACTIVE" && !s.removeFirst && s.ownersHaveStopped() && len(s.Blocking) == 1:
+		return Forget // only their entries block the removal
 	default:
 		return ""
 	}
@@ -199,13 +204,14 @@ func (c *Client) drainStep(ctx context.Context, req DrainRequest, seen bool, car
 	if action == "" {
 		return s, nil
 	}
-	change := PartitionRequest{Ring: s.Ring, Partition: req.Partition, Action: action, AndLock: action == Deactivate && req.Lock}
-	if action == RemovePartition {
-		change.drained = s
-	}
-	p, err := c.PlanPartition(ctx, change)
+	p, err := c.planDrainStep(ctx, req, s, action)
 	if err != nil {
 		return nil, err
+	}
+	// A crashed owner may be restarting until its heartbeat has timed out. Nor does a drain ever give up spans.
+	if refusal := p.Allowed(false); action == Forget && refusal != nil {
+		s.Next = "wait until its stopped owners can be forgotten: " + errors.Unwrap(refusal).Error()
+		return s, nil
 	}
 	if p.Pending() == 0 {
 		return s, nil // made already, and still spreading
@@ -214,6 +220,24 @@ func (c *Client) drainStep(ctx context.Context, req DrainRequest, seen bool, car
 		return nil, err
 	}
 	return c.readDrain(ctx, req, true)
+}
+
+// planDrainStep plans the change that is due.
+func (c *Client) planDrainStep(ctx context.Context, req DrainRequest, s *DrainStatus, action Action) (*Plan, error) {
+	if action == Forget {
+		p, err := c.PlanForget(ctx,
+			ForgetRequest{IDs: s.instances, Everywhere: true, IgnoreMissing: true, MaxChanges: len(s.instances)})
+		if err == nil && p.Pending() > 0 { // it is a part of the removal, and is confirmed like that
+			p.Danger, p.Confirm = Severe, fmt.Sprint(req.Partition)
+		}
+		return p, err
+	}
+	change := PartitionRequest{Ring: s.Ring, Partition: req.Partition, Action: action}
+	change.AndLock = action == Deactivate && req.Lock
+	if action == RemovePartition {
+		change.drain = &req
+	}
+	return c.PlanPartition(ctx, change)
 }
 
 // readDrain derives the status of a drain from all views. seen is true when the partition is known to have existed.
@@ -302,8 +326,9 @@ func (s *DrainStatus) addOwners(owners []model.Owner) {
 		}
 		if !slices.Contains(s.Owners, o.ID) {
 			s.Owners = append(s.Owners, o.ID)
-			s.stale = append(s.stale, o.ID)
+			s.stale, s.instances = append(s.stale, o.ID), append(s.instances, o.Instance)
 		}
+		s.anyRuns = s.anyRuns || (o.Health != model.NoInstance && o.Health != model.Unhealthy)
 		if o.Health != model.NoInstance {
 			s.stale = slices.DeleteFunc(s.stale, func(id string) bool { return id == o.ID })
 		}

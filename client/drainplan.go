@@ -89,7 +89,7 @@ func (p *Plan) drainChecks(s *DrainStatus, req DrainRequest) {
 
 // applyDrain carries out a plan of [Client.PlanDrain].
 func (c *Client) applyDrain(ctx context.Context, p *Plan, o ApplyOptions) (*Result, error) {
-	if err := c.recheck(ctx, p); err != nil {
+	if _, err := c.recheck(ctx, p); err != nil {
 		return nil, err
 	}
 	switch h, err := c.HoldDrain(ctx, *p.drain, LeaseRequest{}); {

@@ -92,9 +92,12 @@ func (s *DrainStatus) judgeWindow(now time.Time) {
 
 func (s *DrainStatus) hasRunningOwners() bool { return len(s.Owners) > len(s.stale) }
 
+// ownersHaveStopped reports whether only the entries of the owners are left.
+func (s *DrainStatus) ownersHaveStopped() bool { return len(s.Owners) > 0 && !s.anyRuns }
+
 // checkStop withholds the request to stop the owners while can-stop refuses them: they may be in other rings too.
 func (s *DrainStatus) checkStop(req DrainRequest, views []*model.Snapshot) {
-	if s.Next != "" || req.Force || !s.hasRunningOwners() || views[0].Probes().Product() == "" {
+	if s.Next != "" || req.Force || !s.anyRuns || views[0].Probes().Product() == "" {
 		return
 	}
 	running := slices.DeleteFunc(slices.Clone(s.Owners), func(id string) bool { return slices.Contains(s.stale, id) })
@@ -154,19 +157,11 @@ func (s *DrainStatus) judgeOwners() {
 	}
 	step := DrainStep{Stage: DrainOwners, Text: "stop permanently: " + strings.Join(s.Owners, ", ")}
 	s.Blocking = append(s.Blocking, "owners: "+strings.Join(s.Owners, ", "))
-	if len(s.stale) == len(s.Owners) {
-		step.Text = "stopped, but their entries remain: " + strings.Join(s.stale, ", ")
-		s.Next = cmp.Or(s.Next, "remove the entries of its stopped owners: "+removeOwners(s.stale))
+	if s.ownersHaveStopped() {
+		step.Text = "stopped, but their entries remain: " + strings.Join(s.Owners, ", ")
+		s.Next = cmp.Or(s.Next, "remove the entries of its stopped owners: "+
+			model.Command("forget", slices.Sorted(slices.Values(s.instances)), "--everywhere"))
 	}
 	s.Next = cmp.Or(s.Next, "stop its owners permanently: "+strings.Join(s.Owners, ", "))
 	s.Steps = append(s.Steps, step)
-}
-
-// removeOwners returns the commands that remove owner entries.
-func removeOwners(ids []string) string {
-	commands := make([]string, len(ids))
-	for i, id := range ids {
-		commands[i] = model.Command("partition owner remove", []string{id})
-	}
-	return strings.Join(commands, "; ")
 }

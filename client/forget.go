@@ -47,8 +47,11 @@ func (c *Client) PlanForget(ctx context.Context, req ForgetRequest) (*Plan, erro
 	if err != nil {
 		return nil, err
 	}
+	return r.planForget(req)
+}
+
+func (r *planViews) planForget(req ForgetRequest) (p *Plan, err error) {
 	absent, rest := r.absentDisks(req)
-	var p *Plan
 	switch {
 	case len(absent) > 0 && len(rest) == 0:
 		p = r.newPlan(Forget, "", cmp.Or(req.Ring, everywhere), Harmless)
@@ -63,6 +66,8 @@ func (c *Client) PlanForget(ctx context.Context, req ForgetRequest) (*Plan, erro
 		return nil, err
 	}
 	r.addDisks(p, absent)
+	req.IDs, req.Select, req.IgnoreMissing = p.processes(), nil, true // a selection must not grow after its confirmation
+	p.again = func(_ context.Context, r *planViews) (*Plan, error) { return r.planForget(req) }
 	return p, nil
 }
 
@@ -121,7 +126,9 @@ func (r *planViews) selectInstances(target *model.Ring, req ForgetRequest) ([]st
 			continue
 		}
 		for i := range of.Instances {
-			known = append(known, of.Instances[i].ID)
+			if of.Instances[i].Health != model.Healthy {
+				known = append(known, of.Instances[i].ID)
+			}
 			if req.IDs == nil && req.Select != nil && req.Select(&of.Instances[i]) {
 				picked[of.Instances[i].ID] = true
 			}
@@ -153,10 +160,20 @@ func (r *planViews) notInRing(target *model.Ring, id string, known []string) err
 		}
 	}
 	if len(others) == 0 {
-		return model.NotFound("instance", id, known)
+		return notForgettable(id, known)
 	}
 	hint := "it is in ring " + strings.Join(others, " and in ring ") + "; name that ring, or use --everywhere"
 	return model.Fail(model.CodeNotFound, "instance "+id, hint, "not found in ring %s", target.Name)
+}
+
+// notForgettable returns the error for a name that no ring has. It suggests only instances that have failed: after a
+// forget, the nearest name is a healthy neighbor.
+func notForgettable(id string, failed []string) error {
+	hint := "it may have been forgotten already"
+	if near := model.Nearest(id, failed); len(near) > 0 {
+		hint = "did you mean " + strings.Join(near, ", ") + "?"
+	}
+	return model.Fail(model.CodeNotFound, "instance "+id, hint, "not found in any view")
 }
 
 // forgetStep prepares the tombstone of one instance and checks that the instance is gone.
@@ -284,7 +301,7 @@ func judgeForget(s *model.Snapshot, r *model.Ring, ids []string) (checks []Check
 	hasQuorum := r.Read != nil && !r.Unused
 	if hasQuorum {
 		effect = fmt.Sprintf("write quorum %s -> %s, read quorum %s -> %s",
-			r.Write.Summary(), j.Write.Summary(), r.Read.Summary(), j.Read.Summary())
+			stateOf(r.Write), stateOf(j.Write), stateOf(r.Read), stateOf(j.Read))
 	}
 	for _, reason := range j.Reasons {
 		if len(reason.Partitions) > 0 {
@@ -300,6 +317,15 @@ func judgeForget(s *model.Snapshot, r *model.Ring, ids []string) (checks []Check
 		checks = append(checks, Check{Name: "quorum", Level: Pass, Text: effect})
 	}
 	return checks, effect
+}
+
+// stateOf describes a quorum without its margin. That would be a false promise: after a removal, can-stop refuses the
+// other zones for as long as some data lacks the copy of the removed instance.
+func stateOf(q *model.Quorum) string {
+	if q != nil && q.OK {
+		return "ok"
+	}
+	return q.Summary()
 }
 
 // instanceGone reports whether an instance is removed from a view, and otherwise describes its entry.

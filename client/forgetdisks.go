@@ -55,9 +55,13 @@ func (r *planViews) addDisks(p *Plan, absent []ringapi.Absence) {
 			p.recorders = append(p.recorders, process.Node)
 		}
 	}
-	if len(absent) > 0 && len(p.recorders) == 0 {
+	if len(absent) > 0 && len(p.recorders) == 0 && r.host == nil {
 		p.Checks = append(p.Checks, Check{Name: "spans", Level: Block, Text: "ringctl reaches no gossip port, so it " +
 			"cannot forget an absent replica; use: ringctl traces accept-loss " + absent[0].Name})
+	}
+	if stray := r.Probes().Stray(); stray != nil && len(absent) > 0 {
+		p.Checks = append(p.Checks, Check{Name: "maybe-us", Level: Block, Text: "the replicas may only look absent, " +
+			"because of " + stray.DisplayName() + ": " + model.Printable(stray.Report.Stray)})
 	}
 	if len(absent) > 0 && p.Danger != Severe {
 		p.setForgetDanger()
@@ -157,15 +161,24 @@ func instancesOf(disks, without []ringapi.Holder) string {
 
 // forgetDisks tells the processes that the disks of a plan will not return. One process is enough, because the others
 // read the bucket. Without a loss it does not matter if none listens, because the replicas then copy the spans anyway.
-func (c *Client) forgetDisks(ctx context.Context, p *Plan) error {
-	if len(p.disks.Versions) == 0 || len(p.recorders) == 0 {
+func (c *Client) forgetDisks(ctx context.Context, p *Plan, o ApplyOptions) error {
+	if len(p.disks.Versions) == 0 {
 		return nil
 	}
-	errs := transport.Map(p.recorders, func(addr string) error {
-		_, err := c.net.CallNode(ctx, addr, ringapi.NodeRequest{Forget: &p.disks})
+	tell := func(addr string, act *ringapi.Act) error {
+		_, err := c.net.CallNode(ctx, addr, ringapi.NodeRequest{Forget: &p.disks, Act: act})
 		return err
-	})
-	if slices.Contains(errs, nil) || (!p.disks.AcceptLoss && len(p.changes()) > 0) {
+	}
+	var errs []error
+	rest := p.recorders
+	if c.cfg.Host != nil { // its pages write the line of the audit log
+		errs = append(errs, c.cfg.Host.ForgetDisks(ctx, p.disks))
+	}
+	for ; c.cfg.Host == nil && p.GivesUpSpans() && len(rest) > 0 && !slices.Contains(errs, nil); rest = rest[1:] {
+		errs = append(errs, tell(rest[0], &ringapi.Act{Actor: o.Actor, Reason: o.Reason})) // so that only one writes it
+	}
+	errs = append(errs, transport.Map(rest, func(addr string) error { return tell(addr, nil) })...)
+	if len(errs) == 0 || slices.Contains(errs, nil) || (!p.GivesUpSpans() && len(p.changes()) > 0) {
 		return nil
 	}
 	return model.Fail(model.CodeNoView, "forget", "", "no node accepted the change: %w", errors.Join(errs...))

@@ -75,7 +75,9 @@ func (r *planViews) selectProcesses(rings []*model.Ring, partitionRings []*model
 			picked[id] = true
 		}
 		for i := range target.Instances {
-			known[target.Instances[i].ID] = true
+			if target.Instances[i].Health != model.Healthy {
+				known[target.Instances[i].ID] = true
+			}
 		}
 	}
 	for _, target := range partitionRings {
@@ -85,7 +87,7 @@ func (r *planViews) selectProcesses(rings []*model.Ring, partitionRings []*model
 	}
 	for _, id := range req.IDs {
 		if !picked[id] && !req.IgnoreMissing {
-			return nil, model.NotFound("instance", id, slices.Sorted(maps.Keys(known)))
+			return nil, notForgettable(id, slices.Sorted(maps.Keys(known)))
 		}
 	}
 	if len(picked) == 0 && !req.IgnoreMissing {

@@ -252,7 +252,7 @@ func (s *DrainStatus) outlook(state string, unread error) (code OutlookCode, at 
 		return OutlookUnknown, at, "its owners have stopped, and nothing has recorded whether blocks contain its data"
 	case s.Safe:
 		return OutlookRemove, at, ""
-	case s.hasRunningOwners():
+	case s.anyRuns:
 		return OutlookStopOwners, at, ""
 	}
 	return OutlookRemoveOwners, at, ""

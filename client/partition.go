@@ -28,7 +28,9 @@ type PartitionRequest struct {
 	// After is for the dry run of several changes, see [ForgetRequest.After].
 	After *Plan
 
-	drained *DrainStatus // of the drain that has found the removal safe
+	// drain is set for the removal at the end of a drain, and drained is then its status in the views of the plan.
+	drain   *DrainRequest
+	drained *DrainStatus
 }
 
 // inverses are the actions that undo others.
@@ -41,11 +43,25 @@ func (c *Client) PlanPartition(ctx context.Context, req PartitionRequest) (*Plan
 	if err != nil {
 		return nil, err
 	}
+	return c.planPartition(ctx, r, req)
+}
+
+func (c *Client) planPartition(ctx context.Context, r *planViews, req PartitionRequest) (*Plan, error) {
 	target, err := r.PartitionRing(req.Ring)
 	if err != nil {
 		return nil, err
 	}
 	p := r.newPlan(req.Action, target.Key, target.Name, Moderate)
+	p.again = func(ctx context.Context, r *planViews) (*Plan, error) { return c.planPartition(ctx, r, req) }
+	if req.drain != nil {
+		req.drained, err = c.drains.status(ctx, *req.drain, target, r.All, unreachable(r.Failed), true)
+		if err != nil {
+			return nil, err
+		}
+		if len(req.drained.Blocking) > 0 {
+			p.Checks = append(p.Checks, Check{Name: "drain", Level: Block, Text: req.drained.Blocking[0]})
+		}
+	}
 	var step Step
 	if req.Action == RemoveOwner {
 		step, err = r.ownerStep(p, target, req.Owner)
@@ -133,7 +149,7 @@ func refusedMove(req PartitionRequest, entry *partition.Partition, err error) er
 	switch {
 	case errors.Is(err, partition.ErrLocked):
 		return model.Fail(model.CodeRefused, op, fmt.Sprintf("ringctl partition unlock %d", req.Partition),
-			"it has been locked since %s, in state %s", model.FormatTime(model.UnixTime(entry.StateChangeLockedTimestamp)), entry.State.ShortName())
+			"%w", lockedError{entry})
 	case errors.Is(err, partition.ErrNotAllowed):
 		return model.Fail(model.CodeRefused, op, "possible changes: PENDING -> ACTIVE or INACTIVE, ACTIVE -> INACTIVE, INACTIVE -> ACTIVE",
 			"not possible from state %s: %w", entry.State.ShortName(), err)
@@ -141,6 +157,16 @@ func refusedMove(req PartitionRequest, entry *partition.Partition, err error) er
 		return model.Fail(model.CodeRefused, op, "", "%w", err)
 	}
 }
+
+// lockedError is [partition.ErrLocked] with the state of the entry.
+type lockedError struct{ entry *partition.Partition }
+
+func (e lockedError) Error() string {
+	return fmt.Sprintf("it has been locked since %s, in state %s",
+		model.FormatTime(model.UnixTime(e.entry.StateChangeLockedTimestamp)), e.entry.State.ShortName())
+}
+
+func (lockedError) Unwrap() error { return partition.ErrLocked }
 
 // judgePartition returns the reasons of all views against a new state of a partition.
 func (r *planViews) judgePartition(key string, id int32, state string) (reasons []model.Reason) {

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"context"
 	"maps"
 	"slices"
 	"time"
@@ -101,6 +102,8 @@ type Plan struct {
 	// A removal gives up these disks of tempod, and tells the processes at the gossip addresses in recorders.
 	disks     ringapi.ForgetDisks
 	recorders []string
+	// again makes the same plan from later views.
+	again func(context.Context, *planViews) (*Plan, error)
 	// drain is the request of a drain plan.
 	drain *DrainRequest
 	// job runs the plan of a job.
@@ -152,6 +155,7 @@ type Step struct {
 	process string // the instance that the entry belongs to, in a plan that changes several rings
 
 	ofDisk  bool // it forgets an absent disk, and writes no entry
+	inHost  bool // it is written to a store of the [Host], so no node has it
 	pair    wire.Pair
 	removed *ring.Desc // the value of pair, if that is the tombstone of an instance
 	done    func(*model.Snapshot) (string, bool)
@@ -200,6 +204,9 @@ func (c Check) hint() string {
 	return ""
 }
 
+// GivesUpSpans reports whether the plan forgets a disk of tempod that may have the last copy of some spans.
+func (p *Plan) GivesUpSpans() bool { return p.disks.AcceptLoss }
+
 // Pending counts the steps that change something.
 func (p *Plan) Pending() int {
 	n := 0
@@ -243,6 +250,7 @@ type Laggard struct {
 
 // Result describes an applied plan.
 type Result struct {
+	// Plan has the checks and the timestamps of the moment at which the change was made.
 	Plan *Plan `json:"plan"`
 	// Sent are the nodes that accepted the messages.
 	Sent []string `json:"sent"`

@@ -14,11 +14,12 @@ import (
 type planViews struct {
 	*cluster.Views
 	after *Plan // the plan that the views show as applied, although it is not; usually nil
+	host  Host
 }
 
 func (c *Client) readForPlan(ctx context.Context) (*planViews, error) {
 	views, err := c.cluster.ForChange(ctx)
-	return &planViews{Views: views}, err
+	return &planViews{Views: views, host: c.cfg.Host}, err
 }
 
 // newPlan returns a plan for a ring, with the checks that every change needs.
@@ -104,7 +105,7 @@ func (r *planViews) excuseUnread(p *Plan, ids []string) {
 // storeChecks blocks changes of a ring that is not gossiped: the nodes would store them without effect.
 func (r *planViews) storeChecks(key string) []Check {
 	store := r.Probes().Stores[key]
-	if store == "" || r.All[0].Mode == model.Store {
+	if store == "" || r.All[0].Mode == model.Store || r.host != nil {
 		return r.mirrorChecks(key)
 	}
 	return []Check{{Name: "store", Level: Block, Text: "the ring is kept in " + store + ", not in gossip; connect with --" + store}}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"iter"
+	"time"
 
 	"github.com/ringctl/ringctl/client/internal/transport"
 	"github.com/ringctl/ringctl/client/model"
@@ -107,4 +108,16 @@ func (c *Client) ServerURLs(s *model.Snapshot, rings ...string) (urls []string, 
 // brokers, or else the metrics of the consumers. It returns nil if the cluster does not use Kafka.
 func (c *Client) SpanLog(ctx context.Context, s *model.Snapshot) (*ringapi.SpanLog, error) {
 	return c.topic.Describe(ctx, s)
+}
+
+// StartOf reads from the metrics of a process when it has started; the zero time if they do not say.
+func (c *Client) StartOf(ctx context.Context, p *model.Process) time.Time {
+	if p.URL == "" {
+		return time.Time{}
+	}
+	all, _ := c.net.Metrics(ctx, []string{p.URL})
+	if len(all) == 0 || all[0].Sum("process_start_time_seconds") == 0 {
+		return time.Time{}
+	}
+	return time.UnixMilli(int64(all[0].Sum("process_start_time_seconds") * 1000)).UTC()
 }

@@ -14,6 +14,9 @@ import (
 type ReplicaStatus struct {
 	Server    string `json:"server"`
 	Component string `json:"component"`
+	// Instance is its ID in the ring. Silent is true if it has not reported, so that its figures are missing.
+	Instance string `json:"instance,omitempty"`
+	Silent   bool   `json:"silent,omitempty"`
 	// Behind counts the other replicas that may have spans which this one lacks.
 	Behind int64 `json:"behind"`
 	// Missing are spans that it lacks and is copying from others, Repaired those that it has copied since its start.

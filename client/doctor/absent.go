@@ -9,7 +9,7 @@ import (
 
 func replicasAbsent(p *diagnosis, r Rule) {
 	needed := p.shown.NeededDisks()
-	if len(needed) == 0 {
+	if len(needed) == 0 || p.shown.Probes().Stray() != nil { // the rule islands reports that
 		return
 	}
 	f := Finding{Cause: "queries need " + ringapi.DescribeAbsences(needed), Fix: awaitRecovery}

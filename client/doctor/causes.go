@@ -287,6 +287,6 @@ func Fold(found []Finding) []Finding {
 		f.Evidence = slices.Concat(symptoms, f.Evidence)
 		out = append(out, f)
 	}
-	slices.SortStableFunc(out, func(a, b Finding) int { return b.Severity.Rank() - a.Severity.Rank() })
+	slices.SortStableFunc(out, byUrgency)
 	return out
 }

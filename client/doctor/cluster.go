@@ -85,6 +85,11 @@ func gossipNotAlive(p *diagnosis, r Rule, v *model.Snapshot) {
 }
 
 func islands(p *diagnosis, r Rule) {
+	if stray := p.shown.Probes().Stray(); stray != nil {
+		p.add(r, nil, Finding{Subject: stray.DisplayName(), Cause: model.Printable(stray.Report.Stray),
+			Action: "Correct its memberlist.join_members or its bucket, and restart it. Forget nothing: the replicas " +
+				"that look absent from here are running.", Fix: awaitRecovery})
+	}
 	groups := model.Islands(p.views)
 	if len(groups) < 2 {
 		return

@@ -96,7 +96,7 @@ type viewFinding struct {
 }
 
 // Diagnose applies all rules to all views that do not lag. It merges equal findings, ties symptoms to their causes, and
-// sorts the findings by severity, rule, ring and subject.
+// sorts the findings by severity, with the removals last in each, and then by rule, ring and subject.
 func Diagnose(views []*model.Snapshot, o Options) []Finding {
 	p := &diagnosis{views: views, options: o, explained: map[explanation]bool{}, summedUp: map[entryKey]bool{}}
 	p.current, p.restarting = model.Current(views), map[string][]string{}
@@ -179,13 +179,42 @@ func (p *diagnosis) results() []Finding {
 		n.Action = cmp.Or(n.Action, n.cure)
 		out = append(out, n.Finding)
 	}
+	withholdRemovals(out)
 	slices.SortStableFunc(out, func(a, b Finding) int {
-		if d := b.Severity.Rank() - a.Severity.Rank(); d != 0 {
+		if d := byUrgency(a, b); d != 0 {
 			return d
 		}
 		return strings.Compare(a.Rule+"\x00"+a.Ring+"\x00"+a.Subject, b.Rule+"\x00"+b.Ring+"\x00"+b.Subject)
 	})
 	return out
+}
+
+// byUrgency puts the more severe finding first, and of two that are equally severe the one whose fix removes nothing.
+func byUrgency(a, b Finding) int {
+	rank := func(f *Finding) int {
+		if f.removes() {
+			return 2 * f.Severity.Rank()
+		}
+		return 2*f.Severity.Rank() + 1
+	}
+	return rank(&b) - rank(&a)
+}
+
+// removes reports whether the fix is a step that cannot be undone.
+func (f *Finding) removes() bool {
+	return slices.ContainsFunc([]string{"forget", "partition remove", "partition owner remove"},
+		func(command string) bool { return strings.HasPrefix(f.Fix, "ringctl "+command+" ") })
+}
+
+// withholdRemovals replaces each fix that removes something while another finding says that the picture may be false.
+// A process behind a split or a wrong clock only looks dead, and the harmless repair brings it back.
+func withholdRemovals(found []Finding) {
+	at := slices.IndexFunc(found, func(f Finding) bool { return f.Rule == "islands" || f.Rule == "clock-skew" })
+	for i := 0; at >= 0 && i < len(found); i++ {
+		if f := &found[i]; f.removes() {
+			f.Action, f.Fix = "First repair "+found[at].Name()+", which may be the cause. Then run the doctor again.", ""
+		}
+	}
 }
 
 // Rules returns all rules, sorted by id.

@@ -121,3 +121,13 @@ func (s *Snapshot) recordedAbsences(r *Ring) (out []absence) {
 
 // KeepsRecords reports whether a process is a tempod that knows of all disks with spans outside the bucket.
 func (p *Process) KeepsRecords() bool { return p.Report != nil && p.Report.KeepsRecords }
+
+// Stray returns a process whose bucket belongs to a running cluster that it has not reached; nil if there is none. The
+// replicas that look absent from there are alive.
+func (p *Probes) Stray() *Process {
+	at := slices.IndexFunc(p.Processes, func(p *Process) bool { return p.Report != nil && p.Report.Stray != "" })
+	if at < 0 {
+		return nil
+	}
+	return p.Processes[at]
+}

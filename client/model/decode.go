@@ -31,6 +31,7 @@ type contents struct {
 	down       map[string][]string // instances that cannot serve, by key of the ring
 	reported   map[string]reported // by key of the ring
 	options    Options
+	stops      stopMemo
 }
 
 func newContents(v *gossip.View, o Options) *contents {

@@ -44,7 +44,7 @@ type Headline struct {
 	// Causes are the things that have failed. Without any, Problem is the reason for another verdict than OK.
 	Causes  []Cause `json:"causes,omitempty"`
 	Problem string  `json:"problem,omitempty"`
-	// NoMargin are the components that cannot lose another process.
+	// NoMargin are the components of which can-stop refuses some process.
 	NoMargin []string `json:"noMargin,omitempty"`
 	// LimitedTenants counts the tenants of which limits refuse writes.
 	LimitedTenants int `json:"limitedTenants,omitempty"`
@@ -62,6 +62,10 @@ type Headline struct {
 	exhausted, lacking []string
 	parts              int
 	blocked            bool // see [Probes.LimitedTenants]
+	// limited has the leeway of each component in NoMargin of which only some processes may stop. isHeld is true if
+	// stops are refused for a reason outside of all components, and isDoubtful if for one that the text does not name.
+	limited                         map[string]*Leeway
+	isHeld, isDoubtful, noneMayStop bool
 	// sound are the requests of which all parts were seen to serve, whether or not a check confirms it.
 	sound product.Requests
 }
@@ -73,7 +77,8 @@ func HeadlineOf(views ...*Snapshot) Headline {
 		return Headline{Verdict: Unknown, Writes: MayFail, Queries: MayFail, Text: "no node can be reached"}
 	}
 	s := Representative(views)
-	h := Headline{Verdict: s.Verdict, Writes: Working, Queries: Working, Causes: s.causes(), Components: s.Components}
+	h := Headline{Verdict: s.Verdict, Writes: Working, Queries: Working, Causes: s.causes(), Components: s.Components,
+		limited: map[string]*Leeway{}}
 	for i := range s.Rings {
 		h.addRing(s, &s.Rings[i])
 	}
@@ -81,8 +86,11 @@ func HeadlineOf(views ...*Snapshot) Headline {
 		h.addPartitions(s, &s.PartitionRings[i])
 	}
 	for i := range s.Components {
-		h.addComponent(&s.Components[i])
+		h.addComponent(s, &s.Components[i])
 	}
+	h.noneMayStop = len(h.NoMargin) == h.parts && !slices.ContainsFunc(s.Rings, func(r Ring) bool {
+		return len(s.Leeway(&r).MayStop) > 0 // it may be in a ring that no request needs
+	})
 	h.addCluster(s)
 	h.addTraffic(s)
 	h.addLimits(s)
@@ -132,6 +140,29 @@ func (h *Headline) addMargin(component string, margin int, degraded bool) {
 	}
 }
 
+// addLeeway is addMargin for the processes of a ring whose quorums have a margin. can-stop has the last word.
+func (h *Headline) addLeeway(s *Snapshot, r *Ring, margin int, degraded bool) {
+	component := r.spec().Target()
+	if margin < 0 || s.contents == nil {
+		h.addMargin(component, margin, degraded)
+		return
+	}
+	switch l := s.Leeway(r); {
+	case len(l.Refused) == 0:
+		h.addMargin(component, 1, degraded)
+	case margin > 0 && l.isUnknown():
+		h.parts, h.isDoubtful = h.parts+1, true
+	case l.Objection.Ring != r.Name:
+		h.parts, h.isHeld = h.parts+1, h.isHeld || l.Objection.Ring == ""
+		h.isDoubtful = true // the part that has the reason may be one that no request needs
+	default:
+		h.addMargin(component, 0, degraded || len(s.absent(r)) > 0)
+		if len(l.MayStop) > 0 {
+			h.limited[component] = l
+		}
+	}
+}
+
 // requestsOf returns the requests that depend on a ring by itself. Those to the owners of partitions depend on the
 // partitions instead.
 func (s *Snapshot) requestsOf(r *Ring) product.Requests {
@@ -172,10 +203,7 @@ func (h *Headline) addRing(s *Snapshot, r *Ring) {
 	if r.Read != nil && requests&product.Queries != 0 {
 		margin = min(margin, r.Read.Margin)
 	}
-	if margin > 0 && r.States["LEAVING"] > 0 { // it may still count, but not for long
-		margin--
-	}
-	h.addMargin(r.spec().Target(), margin, r.degraded())
+	h.addLeeway(s, r, margin, r.degraded())
 }
 
 // degraded reports whether a ring lacks instances that it has, or has just had.
@@ -210,11 +238,11 @@ func (h *Headline) addPartitions(s *Snapshot, r *PartitionRing) {
 		}
 	}
 	if known && len(margins) > 0 {
-		h.addMargin(owners.spec().Target(), slices.Min(margins), owners.degraded() || r.Verdict != OK)
+		h.addLeeway(s, owners, slices.Min(margins), owners.degraded() || r.Verdict != OK)
 	}
 }
 
-func (h *Headline) addComponent(c *Component) {
+func (h *Headline) addComponent(s *Snapshot, c *Component) {
 	if c.Unseen {
 		h.Unseen = append(h.Unseen, c.Name)
 		h.set(c.spec.Serves, Unconfirmed)
@@ -224,7 +252,13 @@ func (h *Headline) addComponent(c *Component) {
 		h.lacking = append(h.lacking, c.Name)
 	}
 	h.affect(c.spec.Serves, c.Verdict)
-	h.addMargin(c.Name, c.HealthyCount-1, c.Verdict != OK)
+	margin := c.HealthyCount - 1
+	for i := 0; i < len(c.Processes) && margin > 0; i++ {
+		if _, ok := c.judgeStop([]string{c.Processes[i].ID}, s.Probes().Leases); !ok {
+			h.isDoubtful = true
+		}
+	}
+	h.addMargin(c.Name, margin, c.Verdict != OK)
 }
 
 // addCluster adds what concerns no single ring or component.

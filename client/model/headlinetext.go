@@ -90,19 +90,61 @@ func (h *Headline) margin() string {
 	if len(h.Causes) > 0 {
 		one, none = "one more", "another"
 	}
+	isLimited := func(component string) bool { return h.limited[component] != nil }
+	exhausted := slices.DeleteFunc(slices.Clone(h.exhausted), isLimited)
+	tight := slices.DeleteFunc(slices.Clone(h.NoMargin), isLimited)
 	switch {
 	case h.Writes.threatened(), h.Queries.threatened(), h.parts == 0, len(h.Stalls) > 0:
 		return ""
+	case len(exhausted) > 0:
+		return ", but cannot lose another " + enumerate(exhausted, "or")
 	case len(h.exhausted) > 0:
-		return ", but cannot lose another " + enumerate(h.exhausted, "or")
-	case len(h.NoMargin) == h.parts:
+		return ", but " + h.limited[h.exhausted[0]].clause(h.exhausted[0])
+	case h.noneMayStop, h.isHeld:
 		return ", but cannot lose " + none + " process"
+	case len(tight) > 0:
+		return ", but cannot lose any " + enumerate(tight, "or")
 	case len(h.NoMargin) > 0:
-		return ", but cannot lose any " + enumerate(h.NoMargin, "or")
-	case h.sound == product.Writes|product.Queries:
+		return ", but " + h.limited[h.NoMargin[0]].clause(h.NoMargin[0])
+	case h.sound == product.Writes|product.Queries && !h.isDoubtful:
 		return ", and can lose " + one + " process"
 	}
 	return ""
+}
+
+// clause says which instances may stop, where only some may. noun names them.
+func (l *Leeway) clause(noun string) string {
+	switch {
+	case l.Zone != "":
+		return "can lose more " + humanize.Noun(2, noun) + " only in " + placeName(OfZone, []string{l.Zone})
+	case len(l.Refused) <= min(len(l.MayStop), mostNamed):
+		return "cannot lose " + enumerate(l.Refused, "or")
+	case len(l.MayStop) <= mostNamed:
+		return "can lose no " + noun + " except " + enumerate(l.MayStop, "or")
+	}
+	return fmt.Sprintf("cannot lose %d of its %s", len(l.Refused), Plural(len(l.Refused)+len(l.MayStop), noun))
+}
+
+// Limit says which instances of a ring may stop, if not all may; otherwise it is "". The reason follows if the quorums
+// do not show it.
+func (s *Snapshot) Limit(r *Ring) string {
+	l := s.Leeway(r)
+	margin, _ := smallerMargin(r.Write, r.Read)
+	text := "cannot lose another instance"
+	switch {
+	case len(l.Refused) == 0:
+		return ""
+	case len(l.MayStop) > 0:
+		text = l.clause("instance")
+	case margin > 0 && l.isUnknown():
+		return "may be unable to lose an instance: " + cmp.Or(unknowns[l.Objection.If], l.Objection.String())
+	case len(l.Refused) == len(r.Instances) && len(s.absent(r)) == 0:
+		text = "cannot lose any instance"
+	}
+	if margin > 0 {
+		text += ": " + l.Objection.String()
+	}
+	return text
 }
 
 // enumerate joins words as in "a, b and c".

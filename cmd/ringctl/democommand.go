@@ -146,10 +146,16 @@ func printUsage(w io.Writer, program string, c *demo.Cluster) {
   %[1]s --context %[2]s traces search '{ status = error }'
   curl -sG -H 'X-Scope-OrgID: replicated' %[3]s/api/search --data-urlencode 'q={ status = error }'
 
+In a browser, the forms of the ring pages take the admin token %[8]s:
+
+  %[3]s/ingester/ring
+  %[3]s/partition-ring
+
 Without the saved context:
 
   %[1]s --seeds %[4]s --label %[5]s --heartbeat-timeout %[6]s --rf %[7]d status
-`, program, demoContext, c.API, strings.Join(c.Seeds, ","), demo.Label, c.HeartbeatTimeout, demo.ReplicationFactor)
+`, program, demoContext, c.API, strings.Join(c.Seeds, ","), demo.Label, c.HeartbeatTimeout, demo.ReplicationFactor,
+		demo.AdminToken)
 	if len(c.KafkaStatus) > 0 {
 		fmt.Fprintf(w, "\nThe consumers of the Kafka topic, and their lag:\n\n  %s --context %s partitions --lag\n", program, demoContext)
 	}

@@ -190,7 +190,8 @@ func (d *dial) center(c widget.Canvas, radius int) {
 		{Style: st.With(widget.Bold), Text: sym + " " + string(d.ring.Verdict)},
 		{Style: d.theme.Text, Text: fmt.Sprintf("%d/%d up", d.ring.HealthyCount, len(d.ring.Instances))},
 	}
-	for _, q := range []*model.Quorum{d.ring.Write, d.ring.Read} {
+	write, read := d.scene.Snap.Margins(d.ring.Key)
+	for _, q := range []*model.Quorum{write, read} {
 		if q != nil && q.Error == "" {
 			lines = append(lines, widget.Span{Style: d.theme.Dim, Text: q.Operation + " " + margin(q)})
 		}

@@ -35,7 +35,7 @@ func (o *Overview) ringFields(bars, problems bool) fields[*ringRow] {
 		draw:   func(c widget.Canvas, r row) { r.healthCell(c, bars) },
 	}, {
 		column: column{title: "CAN LOSE", width: 8, right: true, keep: 70},
-		cell:   func(t *widget.Theme, r row) (widget.Style, string) { return r.marginCell(t) },
+		cell:   func(t *widget.Theme, r row) (widget.Style, string) { return r.marginCell(t, o.scene.Snap) },
 	}, {
 		column: column{title: "ZONES", width: 5, right: true, keep: 15},
 		cell:   func(t *widget.Theme, r row) (widget.Style, string) { return t.Text, r.zoneCount() },
@@ -92,13 +92,10 @@ func (r *ringRow) healthCell(c widget.Canvas, bar bool) {
 }
 
 // marginCell shows how many more instances, or owners of one partition, can fail before a write or a query does.
-func (r *ringRow) marginCell(t *widget.Theme) (widget.Style, string) {
+func (r *ringRow) marginCell(t *widget.Theme, s *model.Snapshot) (widget.Style, string) {
 	var write, read *model.Quorum
-	switch {
-	case r.ring != nil && !r.ring.Unused:
-		write, read = r.ring.Write, r.ring.Read
-	case r.partitions != nil && !r.partitions.Unused:
-		write, read = r.partitions.Write, r.partitions.Read
+	if (r.ring != nil && !r.ring.Unused) || (r.partitions != nil && !r.partitions.Unused) {
+		write, read = s.Margins(r.key)
 	}
 	switch margin, known := tracks.Margin(write, read); {
 	case write == nil && read == nil:

@@ -88,6 +88,9 @@ func (o *Overview) ringTable(c widget.Canvas, env Env, problems bool) {
 		o.noMatch(in, "ring")
 		return
 	}
+	if in.H <= len(o.rows) && o.ringTiles(in) {
+		return
+	}
 	widest := o.widestProblem()
 	problems = problems && widest > 0 && o.ringFields(false, true).width(20) <= in.W
 	all := o.ringFields(true, problems)
@@ -95,6 +98,41 @@ func (o *Overview) ringTable(c widget.Canvas, env Env, problems bool) {
 		all = o.ringFields(false, problems)
 	}
 	all.layPlain(in.W, env.Wide).drawList(in, &o.list, len(o.rows), func(i int) *ringRow { return &o.rings[o.rows[i]] })
+}
+
+// ringTiles shows the rings side by side, where the table would hide some. It reports whether all of them fit.
+func (o *Overview) ringTiles(c widget.Canvas) bool {
+	t, width := c.Theme, 0
+	text := func(r *ringRow) string {
+		return r.name + ternary(r.opaque == nil, " "+strings.TrimSuffix(r.countsText(), " owners"), "")
+	}
+	var widths []int // of the columns, which are filled from top to bottom
+	for n, i := range o.rows {
+		if n%max(c.H, 1) == 0 {
+			widths = append(widths, 0)
+		}
+		last := &widths[len(widths)-1]
+		w := max(*last, widget.Width(text(&o.rings[i]))+len("> ! ")+1)
+		width, *last = width+w-*last, w
+	}
+	if width > c.W+1 || c.H == 0 {
+		return false
+	}
+	o.list.Draw(c.Top(0), len(o.rows), func(widget.Canvas, int) {}) // so that a click on a tile hits no row
+	x := 0
+	for n, i := range o.rows {
+		if n > 0 && n%c.H == 0 {
+			x += widths[n/c.H-1]
+		}
+		tile := c.Sub(x, n%c.H, widths[n/c.H]-1, 1)
+		sym, st := verdict(t, o.rings[i].verdict)
+		tile.Spans(2, 0, widget.Span{Style: st, Text: sym + " "}, widget.Span{Style: t.Strong, Text: text(&o.rings[i])})
+		if n == o.list.Cursor {
+			tile.Restyle(0, t.Select)
+			tile.Text(0, 0, t.Accent.On(t.Select), t.Glyph.Pointer)
+		}
+	}
+	return true
 }
 
 func (o *Overview) widestProblem() (w int) {

@@ -50,7 +50,9 @@ func (p *Partitions) partitionFields(ring *model.PartitionRing, now time.Time, w
 		compare: func(a, b row) int { return a.HealthyOwners - b.HealthyOwners },
 	}, {
 		column: column{title: "CAN LOSE", width: 8, right: true, keep: 75},
-		cell:   canLoseCell,
+		cell: func(t *widget.Theme, x row) (widget.Style, string) {
+			return canLoseCell(t, x.Verdict, p.scene.Snap.OwnersToSpare(ring, x))
+		},
 	}}
 	next := field[row]{
 		column: column{title: "NEXT", width: min(max(width-life.width(0)-gap, leastNext), fullNext), keep: always},
@@ -82,18 +84,18 @@ func ownersCell(t *widget.Theme, x *model.Partition) (widget.Style, string) {
 	return ternary(x.Verdict == model.Critical, t.Bad, st), fmt.Sprintf("%d/%d", x.HealthyOwners, len(x.Owners))
 }
 
-func canLoseCell(t *widget.Theme, x *model.Partition) (widget.Style, string) {
+func canLoseCell(t *widget.Theme, v model.Verdict, spare *int) (widget.Style, string) {
 	switch {
-	case x.Verdict == model.Unknown:
+	case v == model.Unknown:
 		return t.Unknown, "unknown"
-	case x.CanLose == nil:
+	case spare == nil:
 		return t.Faint, "-"
-	case *x.CanLose < 0:
+	case *spare < 0:
 		return t.Bad, "failing"
-	case *x.CanLose == 0:
+	case *spare == 0:
 		return t.Warn, "0"
 	}
-	return t.Text, strconv.Itoa(*x.CanLose)
+	return t.Text, strconv.Itoa(*spare)
 }
 
 // nextCell draws the full text if it fits. Otherwise it draws the brief one, unless there is room for much more.

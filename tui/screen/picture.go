@@ -90,6 +90,8 @@ func (p *picture) fill(arc tracks.Arc) (dot widget.Pixel, label widget.Style) {
 		Letter: ternary(t.Glyph.SevenBit, "=", "▒")}
 	if t.Paper == 0 && arc.Shade == 1 { // the theme cannot mix colors
 		dot.Color = widget.Brighter(dot.Color)
+	} else if t.Paper == 0 && arc.Shade == 2 && !own {
+		dot.Color = t.Dim.FG
 	}
 	switch {
 	case p.isChosen(arc.Holder):

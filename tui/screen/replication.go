@@ -73,6 +73,10 @@ type selection struct {
 	model.Overlap
 	ring *model.Ring
 	in   *model.Instance
+	// objection is the reason of can-stop against its stop, if any.
+	objection string
+	// anyMayStop is the number of instances that can-stop allows to stop together, whichever they are.
+	anyMayStop int
 }
 
 // peerMark returns the mark of an instance that has failed, or that shares keys with the selected one; "" for others.
@@ -112,6 +116,8 @@ func (s *selection) quorumLines(t *widget.Theme, w int) []line {
 		}
 		text := ternary(up, "If it fails, ", "Without it, ") + strings.Join(effects, " and ") + "."
 		return wrapped(t.Bad, ternary(up, "", t.Glyph.Bad+" "), t.Text, text, w)
+	case up && s.objection != "":
+		return wrapped(t.Warn, t.Glyph.Warn+" ", t.Text, "It cannot stop now: "+s.objection+".", w)
 	}
 	var next []string
 	if n := len(s.Critical); n > 0 {
@@ -128,7 +134,11 @@ func (s *selection) quorumLines(t *widget.Theme, w int) []line {
 		next = append(next, ternary(s.ring.ZoneAware, "any instance in another zone", "any instance")+" breaks queries")
 	}
 	text := ternary(up, "The ring can lose it. After that, losing ", "Now losing ") + strings.Join(next, ", and ") + "."
-	if len(next) == 0 {
+	switch {
+	case len(next) > 0:
+	case s.anyMayStop < ternary(up, 2, 1):
+		text = ternary(up, "The ring can lose it.", "The ring keeps its quorums without it.")
+	default:
 		text = "The ring can " + ternary(up, "lose it, and", "still lose") + " any one other instance."
 	}
 	safe := up || len(next) == 0

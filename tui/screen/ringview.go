@@ -80,7 +80,9 @@ func (r *Ring) left(c widget.Canvas, ring *model.Ring, m *viewmodel.Map, env Env
 	s := &selection{ring: ring, in: &ring.Instances[r.selected()]}
 	replicates := m != nil && m.Overlaps != nil
 	if replicates {
-		s.Overlap = m.Overlaps.Of(r.selected())
+		leeway := r.scene.Snap.Leeway(ring)
+		s.Overlap, s.anyMayStop = m.Overlaps.Of(r.selected()), leeway.Any
+		s.objection = leeway.Against(s.in.ID)
 	}
 	lines := r.selectionLines(c.Theme, s, replicates, env, c.W-boxSides)
 	// In a small window the selected instance gives way to the table. In others it always has its first lines.

@@ -24,6 +24,8 @@ type Reader struct {
 	Prober *probe.Prober
 	// Stated are the settings of the cluster that the user has stated.
 	Stated model.Options
+	// Hosted is true within a process of the cluster, which can change rings without gossip.
+	Hosted bool
 }
 
 // Options returns the options for a snapshot of this moment, with the last findings of the prober.
@@ -166,7 +168,7 @@ func (r *Reader) ForChange(ctx context.Context) (*Views, error) {
 
 // Sample reads the nodes that a change is written to, without probes.
 func (r *Reader) Sample(ctx context.Context, build source.Builder) (*source.Survey, error) {
-	if r.Source.Mode() == model.HTTP {
+	if r.Source.Mode() == model.HTTP && !r.Hosted {
 		return nil, model.Fail(model.CodeRefused, "change a ring",
 			"use --seeds with a gossip address, or --etcd or --consul",
 			"changes require gossip, because every node is written to and read back")

@@ -158,10 +158,11 @@ func partitionsOfPage(j *ringapi.PartitionPage) *partition.Desc {
 		if !p.Corrupted {
 			d.Partitions[p.ID] = partition.Partition{ID: p.ID, State: partition.State(p.State),
 				StateTimestamp:    seconds(p.StateTimestamp),
-				StateChangeLocked: p.StateChangeLocked, Tokens: p.Tokens}
+				StateChangeLocked: p.StateChangeLocked, StateChangeLockedTimestamp: seconds(p.LockedSince), Tokens: p.Tokens}
 		}
 		for _, id := range p.OwnerIDs {
-			d.Owners[id] = partition.Owner{OwnedPartition: p.ID, State: partition.OwnerActive}
+			d.Owners[id] = partition.Owner{OwnedPartition: p.ID, State: partition.OwnerActive,
+				UpdatedTimestamp: seconds(p.OwnersSince[id])}
 		}
 	}
 	return d

@@ -115,17 +115,23 @@ func (s *Store) update(ctx context.Context, key string, f func(stored []byte) ([
 	return s.Server.Update(ctx, key, f)
 }
 
-// Send merges a change by compare-and-swap. These stores keep no tombstones: readers would take them for entries.
+// Send merges a change by compare-and-swap.
 func (s *Store) Send(ctx context.Context, _ string, change wire.Pair) error {
-	return s.update(ctx, change.Key, func(stored []byte) ([]byte, error) {
+	return s.update(ctx, change.Key, Merging(change, s.Net.Now()))
+}
+
+// Merging returns the function that merges a change into a stored value. Stores keep no tombstones: readers would take
+// them for entries.
+func Merging(change wire.Pair, now time.Time) func(stored []byte) ([]byte, error) {
+	return func(stored []byte) ([]byte, error) {
 		switch {
 		case stored == nil:
 			return nil, fmt.Errorf("%s no longer exists", change.Key)
 		case change.Codec == partition.Codec:
-			return mergePartitions(stored, change.Value, s.Net.Now())
+			return mergePartitions(stored, change.Value, now)
 		}
 		return removeInstances(stored, change.Value)
-	})
+	}
 }
 
 // removeInstances removes the instances of tombstones, unless they have sent a heartbeat since.

@@ -64,6 +64,9 @@ type follower struct {
 	// snapshots then stop, because they would look fresh.
 	heardAt time.Time
 	lost    bool
+	// listedAt is when a node last listed the guest or sent it news. isForgotten is true once none has for silenceLimit.
+	listedAt    time.Time
+	isForgotten bool
 
 	// pulling is true while a whole state is being read. replay are the events since then, and the relevant events of
 	// the preceding replayWindow: the node may not have received them yet, and they may not be repeated.
@@ -235,10 +238,17 @@ func (f *follower) reload(p pullResult) bool {
 		if f.pairs != nil && time.Since(f.heardAt) < f.Poll {
 			return true // events still arrive, so the copy is up to date
 		}
-		f.lost = true
+		f.lost, f.listedAt = true, time.Time{}
 		return f.yield(nil, p.err)
 	}
 	defer p.view.Release()
+	isGuest := func(n wire.Node) bool { return n.Name == f.guest.Name() && n.State == wire.NodeAlive }
+	if f.listedAt.IsZero() || slices.ContainsFunc(p.view.Nodes, isGuest) {
+		f.listedAt = time.Now()
+	} else if time.Since(f.listedAt) > silenceLimit {
+		f.isForgotten = true
+		return false
+	}
 	f.heardAt, f.lost = time.Now(), false
 	before := f.values
 	f.from, f.bytes, f.verified = p.view.From, p.view.Bytes, f.pulledAt
@@ -259,7 +269,7 @@ func (f *follower) reload(p pullResult) bool {
 }
 
 func (f *follower) handle(e gossip.Event) {
-	f.heardAt, f.lost = time.Now(), false
+	f.heardAt, f.listedAt, f.lost = time.Now(), time.Now(), false
 	news := f.pulling
 	if f.pairs != nil && e.Node != nil {
 		n := *e.Node

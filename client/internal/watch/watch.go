@@ -3,6 +3,7 @@ package watch
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"net"
@@ -50,7 +51,10 @@ type Watcher struct {
 func (w *Watcher) Run(ctx context.Context, yield func(*model.Snapshot, error) bool) {
 	note := ""
 	if w.Join != nil {
-		err := w.watchAsGuest(ctx, yield)
+		err := errForgotten
+		for errors.Is(err, errForgotten) {
+			err = w.watchAsGuest(ctx, yield)
+		}
 		if err == nil || ctx.Err() != nil {
 			return
 		}
@@ -144,6 +148,9 @@ func localAddr(ctx context.Context, seeds []string) string {
 	return transport.Host(conn.LocalAddr().String())
 }
 
+// errForgotten ends the watch of a guest that the nodes no longer know, for example because all of them have restarted.
+var errForgotten = errors.New("the cluster has lost this guest")
+
 // watchAsGuest joins the cluster and follows it. It returns an error only when polling is worth a try.
 func (w *Watcher) watchAsGuest(ctx context.Context, yield func(*model.Snapshot, error) bool) error {
 	seeds, err := w.Join.Seeds(ctx)
@@ -174,5 +181,8 @@ func (w *Watcher) watchAsGuest(ctx context.Context, yield func(*model.Snapshot, 
 	defer func() { _ = guest.Leave(context.WithoutCancel(ctx)) }()
 	f := follower{Watcher: w, guest: guest, yield: yield, seeds: seeds}
 	f.run(ctx)
+	if f.isForgotten {
+		return errForgotten
+	}
 	return nil
 }

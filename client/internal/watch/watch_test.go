@@ -290,6 +290,21 @@ func TestExpiryIsShownOnTime(t *testing.T) {
 	}
 }
 
+// A cluster that has restarted responds, but neither lists the guest nor sends it anything.
+func TestAForgottenGuestStopsFollowing(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b, seeds := newBeater(rand.New(rand.NewPCG(1, 1)), 3), []string{"10.0.0.1:7946"}
+		f := follower{Watcher: watcher(b.dial, seeds...), guest: ear{make(chan gossip.Event)}, seeds: seeds,
+			yield: func(*model.Snapshot, error) bool { return true }}
+		ctx, cancel := context.WithTimeout(t.Context(), 2*silenceLimit)
+		defer cancel()
+		f.run(ctx)
+		if !f.isForgotten {
+			t.Error("the guest still follows a cluster that does not know it")
+		}
+	})
+}
+
 // TestLostClusterIsReported checks that a joined watch reports an error and no snapshots while the whole cluster is
 // down.
 func TestLostClusterIsReported(t *testing.T) {

@@ -27,8 +27,9 @@ var WritePaths = []string{tenantPartitions, tenantKafka}
 const (
 	// configName is the name of the configuration in the demo's directory.
 	configName = "tempod.yaml"
-	// nameVariable passes its name to a node, because all nodes have the same host name.
-	nameVariable = "RINGCTL_DEMO_NODE"
+	// AdminToken lets a visitor use the forms of the ring pages. It need not be secret, because the demo listens only on
+	// loopback, where gossip accepts the same changes.
+	AdminToken = "ringctl-demo-token"
 )
 
 // portVariables returns the variables for the ports in the configuration: those of addrs, or 0.
@@ -43,12 +44,12 @@ func portVariables(addrs map[string]string) (env []string) {
 // writeConfig writes the configuration that all nodes share. writePath is that of the second tenant; kafka is the address of
 // the broker, if there is one.
 func writeConfig(dir, writePath, kafka string, heartbeatTimeout time.Duration) error {
-	overrides := filepath.Join(dir, "overrides.yaml")
+	overrides, token := filepath.Join(dir, "overrides.yaml"), filepath.Join(dir, "admin-token")
 	ring := fmt.Sprintf("{heartbeat_period: 1s, heartbeat_timeout: %s, auto_forget_unhealthy_periods: 0}", heartbeatTimeout)
 	config := fmt.Sprintf(`multitenancy_enabled: true
 server: {http_listen_address: 127.0.0.1, http_listen_port: ${RINGCTL_DEMO_HTTP},
   grpc_listen_address: 127.0.0.1, grpc_listen_port: ${RINGCTL_DEMO_GRPC}, log_level: info}
-memberlist: {node_name: "${%[1]s}", cluster_label: %[2]s, bind_addr: [127.0.0.1], bind_port: ${RINGCTL_DEMO_GOSSIP}, rejoin_interval: 5s}
+memberlist: {cluster_label: %[2]s, bind_addr: [127.0.0.1], bind_port: ${RINGCTL_DEMO_GOSSIP}, rejoin_interval: 5s}
 distributor:
   write_path: replicated
   ring: %[3]s
@@ -65,7 +66,8 @@ querier: {ring: %[3]s}
 backend_worker: {ring: %[3]s}
 storage: {trace: {backend: local, local: {path: %[6]q}, blocklist_poll: 5s}}
 overrides: {per_tenant_override_config: %[7]q}
-`, nameVariable, Label, ring, heartbeatTimeout, ReplicationFactor,
+ring_admin: {token_file: %[1]q}
+`, filepath.ToSlash(token), Label, ring, heartbeatTimeout, ReplicationFactor,
 		filepath.ToSlash(filepath.Join(dir, "blocks")), filepath.ToSlash(overrides)) // expansion halves backslashes
 	if kafka != "" {
 		config += fmt.Sprintf(`ingest: {kafka: {address: %q, auto_create_topic_default_partitions: 2, section_duration: 10s}}
@@ -74,6 +76,7 @@ block_builder: {ring: %s}
 	}
 	return errors.Join(
 		os.WriteFile(filepath.Join(dir, configName), []byte(config), 0o600),
+		os.WriteFile(token, []byte(AdminToken), 0o600),
 		os.WriteFile(overrides, fmt.Appendf(nil, "overrides:\n  %[1]s: {ingestion: {write_path: %[1]s}}\n%[2]s",
 			writePath, noisyOverrides), 0o600))
 }

@@ -130,7 +130,7 @@ func (n *nodes) start(ctx context.Context, l process, join string, addrs map[str
 	}
 	defer log.Close()                       //nolint:errcheck // the process has its own descriptor
 	p.cmd = exec.Command(n.tempod, args...) // stopped through stdin, so that it can flush its data
-	p.cmd.Env = append(os.Environ(), nameVariable+"="+l.name)
+	p.cmd.Env = os.Environ()
 	p.cmd.Env = append(p.cmd.Env, portVariables(addrs)...)
 	p.cmd.Stderr = log
 	detach(p.cmd)

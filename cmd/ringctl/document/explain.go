@@ -21,10 +21,10 @@ func (e *Explanation) add(format string, args ...any) {
 }
 
 // ExplainQuorum explains how many replicas a key has, needs, and can lose.
-func ExplainQuorum(r *model.Ring) *Explanation {
+func ExplainQuorum(s *model.Snapshot, r *model.Ring) *Explanation {
 	e := &Explanation{Subject: r.Name}
 	e.add("Ring %s (%s) has %s, %d of them healthy (heartbeat at most %s old).", r.Name, r.Key, model.Plural(len(r.Instances), "instance"), r.HealthyCount, humanize.Duration(time.Duration(r.HeartbeatTimeout)))
-	defer e.addProblems(r)
+	defer e.addProblems(s, r)
 	switch {
 	case len(r.Elected) > 0:
 		e.add("The owners of key 0 do all its work: %s. One of them must be healthy.", strings.Join(r.Elected, ", "))
@@ -69,9 +69,11 @@ func ExplainQuorum(r *model.Ring) *Explanation {
 }
 
 // addProblems adds the failures that do not follow from the arithmetic, and the costs of a stop.
-func (e *Explanation) addProblems(r *model.Ring) {
+func (e *Explanation) addProblems(s *model.Snapshot, r *model.Ring) {
 	if r.Unused {
 		e.add("No request uses this ring.")
+	} else if limit := unexpectedLimit(s, r); limit != "" {
+		e.add("Despite these margins, the ring %s.", limit)
 	}
 	for _, reason := range r.Reasons {
 		if reason.Code == model.ReasonWritesFail || reason.Code == model.ReasonCallsFail ||
@@ -124,7 +126,7 @@ func ExplainMember(s *model.Snapshot, r *model.Ring, i *model.Instance) *Explana
 	if i.Tokens > 0 {
 		e.add("It holds a copy of %s of all keys, with %d tokens.", humanize.Percent(i.EffectiveOwnership), i.Tokens)
 	}
-	switch objection := s.Objection(r.Key, i.ID); {
+	switch objection := s.Objection("", i.ID); { // its process leaves all its rings
 	case objection != "":
 		e.add("It cannot stop now: %s.", objection)
 	case i.Health != model.Healthy:
@@ -189,6 +191,9 @@ func ExplainPartition(s *model.Snapshot, r *model.PartitionRing, p *model.Partit
 	case margin < 0:
 		e.add("Queries need %s. Requests fail now: %s.", model.Plural(p.ReadsNeed, "owner"), p.Problem)
 	default:
+		if spare := s.OwnersToSpare(r, p); spare != nil {
+			margin = *spare
+		}
 		e.add("Queries need %s. It tolerates %s.", model.Plural(p.ReadsNeed, "owner"), model.Plural(margin, "more failure"))
 	}
 	return e

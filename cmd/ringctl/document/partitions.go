@@ -52,6 +52,7 @@ func Partitions(s *model.Snapshot, rings []*model.PartitionRing) *render.Documen
 	items := []Partition{}
 	for _, r := range rings {
 		for _, p := range r.Partitions {
+			p.CanLose = s.OwnersToSpare(r, &p)
 			items = append(items, Partition{Ring: r.Name, Key: r.Key, Partition: p})
 			d.Names = append(d.Names, strconv.Itoa(int(p.ID)))
 			lock := ""

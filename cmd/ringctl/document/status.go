@@ -64,6 +64,7 @@ func Status(s *model.Snapshot) *render.Document {
 	var items []RingStatus
 	for i := range s.Rings {
 		item := statusOfRing(&s.Rings[i])
+		item.Write, item.Read = s.Margins(item.Key)
 		item.Facts, item.Leases = s.Facts(&s.Rings[i]), leasesIn(s, &s.Rings[i])
 		if r := s.LastRefusal(); r != nil && (r.Ring == "" || r.Ring == item.Name) {
 			item.Refusal = r
@@ -73,14 +74,21 @@ func Status(s *model.Snapshot) *render.Document {
 		items = append(items, item)
 	}
 	for i := range s.PartitionRings {
-		items = append(items, StatusOfPartitions(&s.PartitionRings[i]))
+		item := StatusOfPartitions(&s.PartitionRings[i])
+		item.Write, item.Read = s.Margins(item.Key)
+		items = append(items, item)
 	}
 	t := &render.Table{Columns: []render.Column{{Title: "RING"}, {Title: "VERDICT"}, {Title: "HEALTHY"}, {Title: "STATES"}, {Title: "ZONES"},
 		{Title: "WRITE"}, {Title: "READ"}, {Title: "SPREAD", Right: true}, {Title: "KEY", Wide: true}, {Title: "RF", Wide: true, Right: true},
 		{Title: "TIMEOUT", Wide: true}, {Title: "TOKENS", Wide: true, Right: true}, {Title: "BYTES", Wide: true, Right: true}, {Title: "HASH", Wide: true}, {Title: "PROBLEM"}}}
 	t.DropInOrder("ZONES", "STATES", "SPREAD")
 	d := &render.Document{Kind: "RingStatusList", Data: items, View: ViewOf(s), Table: t}
-	d.Headline, d.Notes = new(model.HeadlineOf(s)), append(ReplicationLines(s.Rings...), s.AbsentLines("")...)
+	d.Headline, d.Notes = new(model.HeadlineOf(s)), slices.Concat(ReplicationLines(s.Rings...), s.AbsentLines(""))
+	for i := range s.Rings {
+		if limit := unexpectedLimit(s, &s.Rings[i]); limit != "" {
+			d.Notes = append(d.Notes, s.Rings[i].Name+" "+limit)
+		}
+	}
 	for _, r := range items {
 		d.Names = append(d.Names, r.Name)
 		if r.Unused {
@@ -92,6 +100,14 @@ func Status(s *model.Snapshot) *render.Document {
 			humanize.Duration(time.Duration(r.HeartbeatTimeout)), r.Tokens, r.Bytes, r.Hash, r.Problem)
 	}
 	return d
+}
+
+// unexpectedLimit says which instances may stop, and why, if that is fewer than the quorums of a ring suggest.
+func unexpectedLimit(s *model.Snapshot, r *model.Ring) string {
+	if write, read := s.Margins(r.Key); write == r.Write && read == r.Read {
+		return ""
+	}
+	return s.Limit(r)
 }
 
 func statusOfRing(r *model.Ring) RingStatus {

@@ -58,11 +58,12 @@ func Checks(views []*model.Snapshot, failed map[string]error) ([]Check, model.Ve
 		for i := range v.Rings {
 			r := &v.Rings[i]
 			it := Check{Name: r.Name, Verdict: r.Verdict, Text: r.Problem, Members: len(r.Instances), Healthy: r.HealthyCount}
-			if r.Write != nil {
-				it.WriteMargin = &r.Write.Margin
+			write, read := v.Margins(r.Key)
+			if write != nil {
+				it.WriteMargin = &write.Margin
 			}
-			if r.Read != nil {
-				it.ReadMargin = &r.Read.Margin
+			if read != nil {
+				it.ReadMargin = &read.Margin
 			}
 			add(it)
 		}

@@ -83,7 +83,7 @@ func WriteMetrics(w io.Writer, views []*model.Snapshot, failed map[string]error,
 		f.get("ringctl_state_bytes", "Size of the gossiped state.").add(float64(s.StateBytes))
 		f.get("ringctl_clock_skew_seconds", "Newest heartbeat minus this machine's clock.").add(durationSeconds(s.ClockSkew))
 		for i := range s.Rings {
-			ringMetrics(f, &s.Rings[i])
+			ringMetrics(f, s, &s.Rings[i])
 		}
 		for i := range s.PartitionRings {
 			partitionMetrics(f, &s.PartitionRings[i])
@@ -122,7 +122,7 @@ func headlineMetrics(f *families, h model.Headline) {
 	}
 }
 
-func ringMetrics(f *families, r *model.Ring) {
+func ringMetrics(f *families, s *model.Snapshot, r *model.Ring) {
 	f.get("ringctl_ring_verdict", verdictHelp).add(float64(r.Verdict.Rank()), "ring", r.Name)
 	for _, state := range []string{"ACTIVE", "LEAVING", "PENDING", "JOINING"} {
 		f.get("ringctl_ring_members", "Instances by state.").add(float64(r.States[state]), "ring", r.Name, "state", state)
@@ -132,7 +132,8 @@ func ringMetrics(f *families, r *model.Ring) {
 	f.get("ringctl_ring_tombstones", "Tombstones of removed entries.").add(float64(len(r.Tombstones)), "ring", r.Name)
 	f.get("ringctl_ring_duplicate_tokens", "Tokens owned by several instances.").add(float64(len(r.DuplicateTokens)), "ring", r.Name)
 	f.get("ringctl_ring_bytes", "Size of the ring's value.").add(float64(r.Bytes), "ring", r.Name)
-	for _, q := range []*model.Quorum{r.Write, r.Read} {
+	write, read := s.Margins(r.Key)
+	for _, q := range []*model.Quorum{write, read} {
 		if q == nil {
 			continue
 		}

@@ -15,7 +15,7 @@ import (
 // Config holds the settings of a [Cluster]. The YAML keys are those of Tempo's `memberlist` block; keys that exist
 // only in tempod are marked. Start from [DefaultConfig].
 type Config struct {
-	NodeName              string        `yaml:"node_name"` // "": the host name
+	NodeName              string        `yaml:"node_name"` // "": instance.id
 	RandomizeNodeName     bool          `yaml:"randomize_node_name"`
 	StreamTimeout         time.Duration `yaml:"stream_timeout"`
 	RetransmitFactor      int           `yaml:"retransmit_factor"` // times log10 of the cluster size; raised where a change would not reach every node

@@ -125,6 +125,7 @@ func (v PartitionRing) Page() PartitionPage {
 			ID: part.ID, State: int32(state), StateTimestamp: part.Since, StateChangeLocked: part.Locked,
 			OwnerIDs: ownerIDs(part.Owners), Tokens: part.Tokens, StateName: part.State,
 			NumTokens: part.NumTokens, Ownership: part.Ownership, HealthyOwners: part.HealthyOwners,
+			LockedSince: part.LockedSince, OwnersSince: ownersSince(part.Owners),
 		})
 	}
 	for rest := v.Orphans; len(rest) > 0; {
@@ -134,6 +135,7 @@ func (v PartitionRing) Page() PartitionPage {
 		}
 		p.Partitions = append(p.Partitions, PagePartition{
 			ID: rest[0].Partition, Corrupted: true, StateName: "UNKNOWN", OwnerIDs: ownerIDs(rest[:n]),
+			OwnersSince: ownersSince(rest[:n]),
 		})
 		rest = rest[n:]
 	}
@@ -150,62 +152,10 @@ func ownerIDs(owners []Owner) []string {
 	return ids
 }
 
-// DrainInput is the input of [BuildDrainStatus].
-type DrainInput struct {
-	Partition Partition
-	// Prepared reports that a downscale of this server is prepared.
-	Prepared bool
-	// NotUploaded is the size of the spans on this server that are not uploaded yet, in bytes; -1: unknown.
-	NotUploaded int64
-	// Unbuilt is the number of records in Kafka that are in no block yet.
-	Unbuilt int64
-	// Horizon is the time for which queries read recent data from the owners of an INACTIVE partition.
-	Horizon time.Duration
-}
-
-// BuildDrainStatus returns the reasons that prevent the removal of a partition, and the next step.
-func BuildDrainStatus(in DrainInput, now time.Time) DrainStatus {
-	p := in.Partition
-	s := DrainStatus{
-		Partition: p.ID, State: p.State, Since: p.Since, Locked: p.Locked, Owners: ownerIDs(p.Owners),
-		Prepared: in.Prepared, NotUploaded: in.NotUploaded, Unbuilt: in.Unbuilt,
+func ownersSince(owners []Owner) map[string]time.Time {
+	since := map[string]time.Time{}
+	for _, o := range owners {
+		since[o.ID] = o.Since
 	}
-	block := func(next, format string, args ...any) {
-		s.Blocking = append(s.Blocking, fmt.Sprintf(format, args...))
-		if s.Next == "" {
-			s.Next = next
-		}
-	}
-	if p.State == "INACTIVE" {
-		s.ReadableUntil = p.Since.Add(in.Horizon)
-	}
-	if p.State == "PENDING" {
-		block("wait until it is ACTIVE", "the partition is PENDING")
-	} else if p.State != "INACTIVE" {
-		block(fmt.Sprintf("ringctl partition deactivate %d", p.ID), "the partition is %s and accepts writes", p.State)
-	}
-	if p.Locked {
-		block(fmt.Sprintf("ringctl partition unlock %d", p.ID), "its state is locked since %s", p.LockedSince.Format(time.RFC3339))
-	}
-	if s.ReadableUntil.After(now) {
-		block("wait until "+s.ReadableUntil.Format(time.RFC3339), "queries read recent data from its owners until %s",
-			s.ReadableUntil.Format(time.RFC3339))
-	}
-	if in.NotUploaded > 0 {
-		block("wait until the data is uploaded", "%d bytes are not uploaded yet", in.NotUploaded)
-	}
-	if in.Unbuilt > 0 {
-		block("wait for the block-builders", "%d records in Kafka are in no block yet", in.Unbuilt)
-	}
-	if len(p.Owners) > 0 {
-		next := "stop the owners: POST /live-store/prepare-downscale on each, then stop the process"
-		if in.Prepared {
-			next = "stop the process, which removes it from the owners"
-		}
-		block(next, "it is owned by %s", strings.Join(s.Owners, ", "))
-	}
-	if s.Safe = len(s.Blocking) == 0; s.Safe {
-		s.Next = fmt.Sprintf("ringctl partition remove %d", p.ID)
-	}
-	return s
+	return since
 }

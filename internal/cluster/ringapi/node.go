@@ -24,6 +24,8 @@ type Node struct {
 	Now time.Time `json:"now,omitzero"`
 	// NotReady is the reason why it serves no requests; "" if it is ready.
 	NotReady string `json:"notReady,omitempty"`
+	// Stray is the part of NotReady that says that its bucket belongs to a running cluster which it has not reached.
+	Stray string `json:"stray,omitempty"`
 	// HTTPS is true if its HTTP port uses TLS.
 	HTTPS bool `json:"https,omitempty"`
 	// Pass lets HTTP requests to this process see all tenants in its metrics and write limits, if clients need tokens.
@@ -83,6 +85,11 @@ type Node struct {
 	NothingToRead bool `json:"nothingToRead,omitempty"`
 }
 
+// StrayError marks the reason in [Node].Stray. To such a node, the replicas of the running cluster look absent.
+type StrayError struct{ Err error }
+
+func (e StrayError) Error() string { return e.Err.Error() }
+
 // Traffic describes the latest requests of a distributor. A request that is refused for a limit has not failed.
 type Traffic struct {
 	// Writes are the requests of its clients.
@@ -117,12 +124,20 @@ type NodeRequest struct {
 	Flush bool `json:"flush,omitempty"`
 	// Forget gives up disks, and with them the spans that no other disk has.
 	Forget *ForgetDisks `json:"forget,omitempty"`
+	// Act makes the process record in its audit log that Forget gives up spans.
+	Act *Act `json:"act,omitempty"`
 	// Ping requests [Node].Unreached.
 	Ping *PingQuery `json:"ping,omitempty"`
 	// Blocks requests [Node].UnknownBlocks.
 	Blocks *BlockQuery `json:"blocks,omitempty"`
 	// KafkaPartition requests [Node].NothingToRead.
 	KafkaPartition *int32 `json:"kafkaPartition,omitempty"`
+}
+
+// Act says who makes a change and why, in the words of the caller.
+type Act struct {
+	Actor  string `json:"actor,omitempty"`
+	Reason string `json:"reason,omitempty"`
 }
 
 // PingQuery asks a node to try the nodes that do not respond to the caller.

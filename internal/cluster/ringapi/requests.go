@@ -23,38 +23,41 @@ type ForgetRequest struct {
 	Instance string `json:"instance"`
 	// Reason is required and written to the audit log.
 	Reason string `json:"reason"`
-	// Force removes an instance with a recent heartbeat. If it is alive, it registers again.
+	// Force overrides the checks that refuse the change, as ringctl's --force does. It may give up spans.
 	Force bool `json:"force,omitempty"`
+	// Everywhere removes the process from all rings, and as an owner of partitions.
+	Everywhere bool `json:"everywhere,omitempty"`
 	// IfHeartbeat refuses with [CodeChanged] if the entry's heartbeat (Unix seconds) differs. Zero: no condition.
 	IfHeartbeat int64 `json:"ifHeartbeat,omitempty"`
 }
 
 // PartitionRequest changes the state of a partition, its lock, or both in one write.
 type PartitionRequest struct {
-	// State is the new state: "ACTIVE", "INACTIVE" or "PENDING", also with the prefix "Partition". Empty: unchanged.
+	// State is the new state: "ACTIVE" or "INACTIVE", also with the prefix "Partition". Empty: unchanged.
 	State string `json:"state,omitempty"`
 	// Lock is the new lock. Nil: unchanged.
 	Lock *bool `json:"lock,omitempty"`
 	// IfState refuses with [CodeChanged] if the state differs. Empty: no condition.
 	IfState string `json:"ifState,omitempty"`
 	Reason  string `json:"reason"`
+	Force   bool   `json:"force,omitempty"`
 }
 
 // PartitionRemoveRequest deletes a partition, which must be INACTIVE and without owners.
 type PartitionRemoveRequest struct {
 	Reason string `json:"reason"`
+	Force  bool   `json:"force,omitempty"`
 }
 
-// OwnerRemoveRequest removes an owner from its partition. Unless forced, its instance must not be in the
-// instance ring, because a running owner registers again.
+// OwnerRemoveRequest removes an owner from its partition. Its instance must not run, and unless forced, it must not
+// be in the instance ring.
 type OwnerRemoveRequest struct {
 	Owner  string `json:"owner"`
 	Reason string `json:"reason"`
 	Force  bool   `json:"force,omitempty"`
 }
 
-// Change is the response to a request that changes a ring. Other nodes receive the change by gossip; query
-// them to verify it.
+// Change is the response to a request that changes a ring. A warning names the nodes that do not have the change yet.
 type Change struct {
 	// Changed is false if the ring was already in the requested state.
 	Changed bool `json:"changed"`
@@ -64,6 +67,9 @@ type Change struct {
 	Warnings []string `json:"warnings,omitempty"`
 	Audit    Audit    `json:"audit"`
 }
+
+// ActionAcceptLoss is the action of every line in the audit log that gives up spans, whichever way it was asked for.
+const ActionAcceptLoss = "accept-loss"
 
 // Audit is one line of the audit log (JSON Lines).
 type Audit struct {
@@ -76,12 +82,12 @@ type Audit struct {
 	Server string `json:"server,omitempty"`
 	// Action is "forget", "partition", "partition-remove", "owner-remove",
 	// "prepare-partition-downscale", "prepare-downscale" or their "cancel-" forms; without a ring,
-	// "delete-traces", "pin-trace" or "unpin-trace".
+	// "delete-traces", "pin-trace" or "unpin-trace"; or [ActionAcceptLoss].
 	Action  string `json:"action"`
 	Ring    string `json:"ring"`
 	Subject string `json:"subject"`
 	Reason  string `json:"reason"`
-	// Before and After describe the entry; After is empty if it was removed.
+	// Before and After describe the entry.
 	Before string `json:"before,omitempty"`
 	After  string `json:"after,omitempty"`
 	// Error is set if the change was refused or failed.
@@ -90,7 +96,7 @@ type Audit struct {
 
 // Validate returns an [Error] with [CodeInvalid] for an invalid request.
 func (r ForgetRequest) Validate() error {
-	if err := validateID("instance", r.Instance); err != nil {
+	if err := ValidateID("instance", r.Instance); err != nil {
 		return err
 	}
 	return ValidateReason(r.Reason)
@@ -125,7 +131,7 @@ func (r PartitionRemoveRequest) Validate() error { return ValidateReason(r.Reaso
 
 // Validate returns an [Error] with [CodeInvalid] for an invalid request.
 func (r OwnerRemoveRequest) Validate() error {
-	if err := validateID("owner", r.Owner); err != nil {
+	if err := ValidateID("owner", r.Owner); err != nil {
 		return err
 	}
 	return ValidateReason(r.Reason)
@@ -144,7 +150,8 @@ func ValidateReason(reason string) error {
 	return nil
 }
 
-func validateID(what, id string) error {
+// ValidateID returns an error for a missing, long or unprintable ID of an instance or owner.
+func ValidateID(what, id string) error {
 	switch {
 	case id == "":
 		return invalid("%s is empty", what)

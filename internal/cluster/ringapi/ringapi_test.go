@@ -180,39 +180,6 @@ func TestHashIgnoresHeartbeats(t *testing.T) {
 	}
 }
 
-func TestDrainStatus(t *testing.T) {
-	part := func(state string, f func(*Partition)) Partition {
-		p := Partition{ID: 2, State: state, Since: now.Add(-time.Hour), LockedSince: now}
-		if f != nil {
-			f(&p)
-		}
-		return p
-	}
-	for name, c := range map[string]struct {
-		in       DrainInput
-		blocking int
-		next     string
-	}{
-		"active":    {DrainInput{Partition: part("ACTIVE", nil)}, 1, "ringctl partition deactivate 2"},
-		"pending":   {DrainInput{Partition: part("PENDING", nil)}, 1, "wait until it is ACTIVE"},
-		"locked":    {DrainInput{Partition: part("INACTIVE", func(p *Partition) { p.Locked = true })}, 1, "ringctl partition unlock 2"},
-		"readable":  {DrainInput{Partition: part("INACTIVE", nil), Horizon: 2 * time.Hour}, 1, "wait until 2027-01-15T09:00:00Z"},
-		"unshipped": {DrainInput{Partition: part("INACTIVE", nil), NotUploaded: 5}, 1, "wait until the data is uploaded"},
-		"owned": {DrainInput{Partition: part("INACTIVE", func(p *Partition) { p.Owners = []Owner{{ID: "a"}} })}, 1,
-			"stop the owners: POST /live-store/prepare-downscale on each, then stop the process"},
-		"prepared": {DrainInput{Partition: part("INACTIVE", func(p *Partition) { p.Owners = []Owner{{ID: "a"}} }), Prepared: true}, 1,
-			"stop the process, which removes it from the owners"},
-		"everything": {DrainInput{Partition: part("ACTIVE", func(p *Partition) { p.Locked = true; p.Owners = []Owner{{ID: "a"}} }), NotUploaded: 1}, 4,
-			"ringctl partition deactivate 2"},
-		"done": {DrainInput{Partition: part("INACTIVE", nil), NotUploaded: -1, Horizon: time.Minute}, 0, "ringctl partition remove 2"},
-	} {
-		s := BuildDrainStatus(c.in, now)
-		if len(s.Blocking) != c.blocking || s.Safe != (c.blocking == 0) || s.Next != c.next {
-			t.Errorf("%s: %+v", name, s)
-		}
-	}
-}
-
 func TestPartitionProblems(t *testing.T) {
 	d := partition.NewDesc()
 	d.Partitions[0] = partition.Partition{ID: 0, State: partition.Inactive}

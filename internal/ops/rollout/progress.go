@@ -27,6 +27,8 @@ type current struct {
 	Gap       model.Duration   `json:"gapSeconds,omitempty"`
 	Handovers []model.Handover `json:"handovers,omitempty"`
 	Lease     model.Lease      `json:"lease,omitzero"`
+	// Lives are its processes from before the command, by instance.
+	Lives map[string]life `json:"lives,omitempty"`
 }
 
 // parseProgress drops a damaged or old value. That only repeats restarts, and a lease that remains is waited for.

@@ -251,6 +251,9 @@ func (r *Rollout) restart(ctx context.Context, b Batch) error {
 		if err := r.approach(ctx, b); err != nil {
 			return fmt.Errorf("%s cannot stop: %w", b.Name, err)
 		}
+		if err := r.noteLives(ctx, b); err != nil {
+			return err
+		}
 		endFollowing := r.followExits(ctx)
 		err = r.Restart(ctx, b)
 		if endFollowing(); err != nil {

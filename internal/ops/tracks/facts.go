@@ -105,15 +105,14 @@ func (p *Picture) CopiesFact() Fact {
 	return fact
 }
 
-// MarginFact describes the margin of the ring. It only words the quorums of the snapshot, so it cannot disagree with
-// ringctl status. It does not follow [Picture.Stopping].
+// MarginFact describes what the ring can lose. It only words the judgement of can-stop, so it cannot disagree with
+// that. It does not follow [Picture.Stopping].
 func (p *Picture) MarginFact() Fact {
-	write, read := p.quorums()
 	if p.partitions != nil {
 		return p.partitionsMargin()
 	}
+	write, read := p.snapshot.Margins(p.ring.Key)
 	margin, known := Margin(write, read)
-	up, all := p.Up()
 	switch {
 	case write == nil && read == nil:
 		return Fact{model.OK, "No request needs a quorum of this ring"}
@@ -121,23 +120,23 @@ func (p *Picture) MarginFact() Fact {
 		return Fact{model.Unknown, "Whether the ring can lose an instance is unknown"}
 	case margin < 0:
 		return Fact{model.Critical, "Stop no other instance: " + failures(write, read)}
-	case margin == 0 && up == all:
-		return Fact{model.Warning, "Cannot lose any instance"}
-	case margin == 0 && p.spentZone() != "":
-		return Fact{model.Warning, "Can lose more instances only in " + p.spentZone()}
 	case margin == 0:
-		return Fact{model.Warning, "Cannot lose another instance"}
+		text := cmp.Or(p.snapshot.Limit(p.ring), "cannot lose any instance")
+		return Fact{model.Warning, strings.ToUpper(text[:1]) + text[1:]}
 	}
-	number, more := strconv.Itoa(margin), " "
-	if margin == 1 {
-		number = "one"
+	count := func(n int, noun string) string {
+		number := strconv.Itoa(n)
+		if n == 1 {
+			number = "one"
+		}
+		if up, all := p.Up(); up < all {
+			number += " more"
+		}
+		return number + " " + humanize.Noun(n, noun)
 	}
-	if up < all {
-		more = " more "
-	}
-	text := "Can lose any " + number + more + humanize.Noun(margin, "instance")
-	if p.ByZone {
-		text += ", or " + number + more + humanize.Noun(margin, "whole zone")
+	text := "Can lose any " + count(margin, "instance")
+	if zones := p.snapshot.Leeway(p.ring).AnyZones; zones > 0 && p.ByZone {
+		text += ", or " + count(zones, "whole zone")
 	}
 	return Fact{model.OK, text}
 }
@@ -175,35 +174,24 @@ func failures(write, read *model.Quorum) string {
 	return strings.Join(parts, ", and ")
 }
 
-// spentZone returns "zone b" if all failed instances are in that zone and some of its instances still run.
-// Every key has one copy in each zone, so these can fail too. That does not hold while an instance has a stand-in.
-func (p *Picture) spentZone() string {
-	var zones []string
-	for _, h := range p.Holders {
-		switch {
-		case h.State != "ACTIVE":
-			return ""
-		case h.Trouble != None && !slices.Contains(zones, h.Zone):
-			zones = append(zones, h.Zone)
-		}
-	}
-	if !p.ByZone || len(zones) != 1 {
-		return ""
-	}
-	loses := slices.ContainsFunc(p.Holders, func(h Holder) bool { return h.Trouble != None && h.Owns > 0 })
-	if loses && slices.ContainsFunc(p.Holders, func(h Holder) bool { return h.Zone == zones[0] && h.Trouble == None }) {
-		return zoneName(zones[0])
-	}
-	return ""
-}
-
 func (p *Picture) partitionsMargin() Fact {
 	r := p.partitions
-	margin, known := Margin(r.Write, r.Read)
-	var weakest []string
-	for _, part := range r.Partitions {
-		if part.CanLose != nil && *part.CanLose <= max(margin, -1) {
-			weakest = append(weakest, strconv.Itoa(int(part.ID)))
+	margin, known := Margin(p.snapshot.Margins(r.Key))
+	leeway := &model.Leeway{}
+	if owners, ok := p.snapshot.Ring(r.InstanceRing); ok && margin == 0 {
+		leeway = p.snapshot.Leeway(owners)
+	}
+	var weakest, spare []string
+	for i := range r.Partitions {
+		part := &r.Partitions[i]
+		if n := p.snapshot.OwnersToSpare(r, part); n == nil || *n > max(margin, -1) {
+			continue
+		}
+		weakest = append(weakest, strconv.Itoa(int(part.ID)))
+		for _, o := range part.Owners {
+			if slices.Contains(leeway.MayStop, o.Instance) {
+				spare = append(spare, o.Instance)
+			}
 		}
 	}
 	which := humanize.Noun(len(weakest), "partition") + " " + enumerate(weakest)
@@ -215,7 +203,16 @@ func (p *Picture) partitionsMargin() Fact {
 	case margin < 0:
 		return Fact{model.Critical, "Too few owners of " + which + ": " + failures(r.Write, r.Read)}
 	case margin == 0:
-		return Fact{model.Warning, "Cannot lose another owner of " + which}
+		text := "Cannot lose another owner of " + which
+		if len(spare) > 0 {
+			slices.Sort(spare)
+			text += " except " + enumerate(spare)
+		}
+		// The reason follows where the owners that are down do not explain it.
+		if counted, _ := Margin(r.Write, r.Read); counted > 0 && leeway.Objection.Text != "" {
+			text += ": " + leeway.Objection.String()
+		}
+		return Fact{model.Warning, text}
 	case margin == 1:
 		return Fact{model.OK, "Can lose one owner of each partition"}
 	}

@@ -80,7 +80,7 @@ func (p *Picture) Raster(n, least int, spot Spot) *Raster {
 type Arc struct {
 	From, To int
 	Holder   int32
-	// Shade is a number below [Shades] that differs from the shade of the arc before it.
+	// Shade is a number below [Shades] that differs from the shades of its neighbors.
 	Shade int
 }
 
@@ -106,6 +106,11 @@ func (r *Raster) Arcs(track int) (arcs []Arc) {
 			}
 		}
 		arcs = append(arcs, arc)
+	}
+	if last := len(arcs) - 1; last > 0 && !r.Crowded() && arcs[last].Holder != arcs[0].Holder && !r.IsGap(arcs[0].Holder) {
+		for arcs[last].Shade == arcs[0].Shade || arcs[last].Shade == arcs[last-1].Shade { // in a circle they meet
+			arcs[last].Shade = (arcs[last].Shade + 1) % Shades
+		}
 	}
 	return arcs
 }

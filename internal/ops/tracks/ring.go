@@ -27,7 +27,7 @@ func OfRing(s *model.Snapshot, r *model.Ring, previous *Picture) *Picture {
 	name(holders)
 	if previous != nil && samePlacement(previous.ring, r) {
 		p := *previous
-		p.Holders, p.ring = holders, r
+		p.Holders, p.ring, p.snapshot = holders, r, s
 		if slices.Equal(holders, previous.Holders) {
 			return &p
 		}
@@ -37,7 +37,7 @@ func OfRing(s *model.Snapshot, r *model.Ring, previous *Picture) *Picture {
 	if placing == nil || placing.TokenCount() == 0 {
 		return nil
 	}
-	p := &Picture{Holders: holders, ring: r}
+	p := &Picture{Holders: holders, ring: r, snapshot: s}
 	p.place(placing)
 	return p.arrange()
 }

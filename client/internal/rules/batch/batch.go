@@ -66,3 +66,33 @@ func growBatch(ids []string, limit int, ok func([]string) bool) []string {
 	add(ids)
 	return batch
 }
+
+// Any returns the largest n up to limit for which all groups of n of the ids are allowed.
+func Any(ids []string, limit int, allowed func([]string) bool) int {
+	var all func(group, rest []string, n int) bool
+	all = func(group, rest []string, n int) bool {
+		if len(group) == n {
+			return allowed(group)
+		}
+		for i, id := range rest {
+			if !all(append(slices.Clip(group), id), rest[i+1:], n) {
+				return false
+			}
+		}
+		return true
+	}
+	n := 0
+	for n < min(limit, len(ids)) && all(nil, ids, n+1) {
+		n++
+	}
+	return n
+}
+
+// Spread returns at most n of the ids, at even distances.
+func Spread(ids []string, n int) (sample []string) {
+	n = min(n, len(ids))
+	for i := range n {
+		sample = append(sample, ids[i*len(ids)/n])
+	}
+	return sample
+}

@@ -38,7 +38,7 @@ progress is stored in the ring, so the command can be interrupted and repeated a
   2. Wait until no query needs its owners: for --window, or longer if the configuration of the cluster requires it.
   3. Wait until blocks contain its data, according to the offsets in Kafka and tempod's owners, and queriers have seen them.
   4. With --remove, remove the partition. On Tempo, stop its owners after that: every query fails while a partition has none.
-     On other products, the removal waits until you have stopped them.
+     On other products, the drain tells you when to stop them, and forgets them before it removes the partition.
 
 While it runs, the drain holds a lease on the owners. With --force, step 2 waits only for --window, and step 3
 accepts the block-builder's lag metric if the Kafka offsets cannot be read. --force also ignores owners that cannot
@@ -127,7 +127,13 @@ func (o *drainOptions) followDrain(ctx context.Context, cl *client.Client) error
 	}
 	defer release()
 	apply := func(ctx context.Context, p *client.Plan) error {
+		if o.Remove { // one confirmation covers all steps, so that none waits at a prompt hours later
+			p.Danger, p.Confirm = client.Severe, strconv.Itoa(int(o.Partition))
+		}
 		_, err := o.confirmAndApply(ctx, cl, p)
+		if err == nil && o.Remove {
+			o.Confirm = p.Confirm
+		}
 		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, o.follow)

@@ -101,7 +101,7 @@ func (o *forgetOptions) run(ctx context.Context, args []string) error {
 	if err != nil || res == nil || o.guard <= 0 || p.Pending() == 0 {
 		return err
 	}
-	return o.watchForReturn(ctx, cl, p)
+	return o.watchForReturn(ctx, cl, res.Plan)
 }
 
 // requestWithAbsent is request for arguments from which the names of absent replicas were cut.

@@ -120,7 +120,8 @@ func (o *changeOptions) logChange(res *client.Result, failure error) {
 }
 
 func (o *changeOptions) applyOptions() client.ApplyOptions {
-	opts := client.ApplyOptions{Force: o.force, Wait: o.wait}
+	origin := o.AuditEntry(o.command, o.reason)
+	opts := client.ApplyOptions{Force: o.force, Wait: o.wait, Actor: origin.User + "@" + origin.Host, Reason: o.reason}
 	if o.noWait {
 		opts.Wait = -1
 	}

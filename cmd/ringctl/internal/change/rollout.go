@@ -44,7 +44,8 @@ batch, ringctl
   1. waits until all nodes agree and the batch can stop (as in ringctl can-stop), for --stable-for;
   2. takes a lease, checks again and runs the --run command in a shell, with the zone or instance in RINGCTL_BATCH and the instances in
      RINGCTL_MEMBERS; the command should return when the restart is complete (as kubectl rollout status does);
-  3. waits until every instance of the batch is ACTIVE, healthy and ready in every view, for --stable-for, and releases the lease.
+  3. waits until every instance of the batch has a new process, and is ACTIVE, healthy and ready in every view, for
+     --stable-for, and releases the lease.
 
 On Kubernetes, an instance that would return without its disk first uploads its recent data. The next batch waits until
 that upload is confirmed, and until queries find it. If an upload fails or cannot be confirmed, the rollout halts with
@@ -137,16 +138,16 @@ func (o *rolloutOptions) run(ctx context.Context, name string) error {
 		Judged: func(result *model.StopResult) { o.Out.Notes(document.FactLines(result.Facts)...) },
 		AwaitTurn: func(ctx context.Context, req model.StopRequest) error {
 			return o.waitFor(ctx, check.Converged, canStop(req))
-		},
-		AwaitHealthy: func(ctx context.Context, b rollout.Batch) error {
-			healthy := []check.Condition{check.Converged}
-			for _, id := range b.Members {
-				healthy = append(healthy, check.InEveryView(func(v *model.Snapshot) (bool, string) {
-					return check.Joined(v, name, id)
-				}))
-			}
-			return o.waitFor(ctx, healthy...)
 		}}
+	r.AwaitHealthy = func(ctx context.Context, b rollout.Batch) error {
+		healthy := []check.Condition{check.Converged}
+		for _, id := range b.Members {
+			healthy = append(healthy, check.InEveryView(func(v *model.Snapshot) (bool, string) {
+				return check.Joined(v, name, id)
+			}))
+		}
+		return o.waitFor(ctx, append(healthy, r.Restarted(ctx, b))...)
+	}
 	if err = r.Run(ctx, steps); errors.Is(ctx.Err(), context.Canceled) {
 		o.Out.Message("paused; to continue, repeat the command within an hour")
 	}

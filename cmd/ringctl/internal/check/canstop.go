@@ -94,19 +94,19 @@ func (o *canStopOptions) run(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
+	if err := o.Out.Print(document.StopAnswer(result)); err != nil {
+		return err
+	}
+	for _, limit := range result.Limits {
+		o.Out.Message("warning: %s", limit)
+	}
 	o.warnOfLimits(ctx, o.view, result)
 	o.Out.Notes(document.FactLines(result.Facts)...)
 	for _, l := range model.MergeEvictions(result.Leases) {
 		o.Out.Notes(document.LeaseLine(l))
 	}
-	for _, limit := range result.Limits {
-		o.Out.Message("warning: %s", limit)
-	}
 	if result.Held != nil {
 		o.Out.Notes("took a " + document.LeaseLine(*result.Held))
-	}
-	if err := o.Out.Print(document.StopAnswer(result)); err != nil {
-		return err
 	}
 	if !result.OK {
 		return &model.Error{Code: model.CodeNo, Err: errors.New(document.StopSummary(result)),

@@ -1,6 +1,7 @@
 package check
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strconv"
@@ -15,7 +16,7 @@ import (
 // Condition reports whether views meet a condition, and otherwise what is missing.
 type Condition func(views []*model.Snapshot) (ok bool, missing string)
 
-func (o *waitOptions) parseCondition(s string) (Condition, error) {
+func (o *waitOptions) parseCondition(ctx context.Context, s string) (Condition, error) {
 	ring, allow := o.ring, o.allow
 	name, arg, _ := strings.Cut(s, "=")
 	switch {
@@ -42,8 +43,12 @@ func (o *waitOptions) parseCondition(s string) (Condition, error) {
 		if err != nil {
 			return nil, err
 		}
-		if states := []string{"PENDING", "ACTIVE", "INACTIVE", "GONE"}; !slices.Contains(states, strings.ToUpper(arg)) {
-			return nil, cli.UsageError("unknown partition state %q: use %s", arg, strings.Join(states, ", "))
+		if reached := drainSteps[strings.ToLower(arg)]; reached != nil {
+			return o.forStep(ctx, id, reached), nil
+		}
+		if !slices.Contains([]string{"PENDING", "ACTIVE", "INACTIVE", "GONE"}, strings.ToUpper(arg)) {
+			return nil, cli.UsageError("unknown partition state %q: "+
+				"use PENDING, ACTIVE, INACTIVE, quiet, in-blocks, stoppable, removable or gone", arg)
 		}
 		return o.forPartition(id, arg), nil
 	}

@@ -70,7 +70,7 @@ func explainQuorum(names cli.Namer, args []string) (*document.Explanation, error
 	if err != nil {
 		return nil, err
 	}
-	return document.ExplainQuorum(r), nil
+	return document.ExplainQuorum(names.View, r), nil
 }
 
 func explainMember(names cli.Namer, args []string) (*document.Explanation, error) {

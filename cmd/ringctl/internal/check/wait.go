@@ -40,7 +40,12 @@ Conditions (all of several --for must hold):
   joined=MEMBER          the instance is ACTIVE, healthy and ready in --ring, or in any ring
   gone=MEMBER            the instance is not in --ring, or in no ring
   members=N              --ring has at least N healthy and ready instances
-  partition/ID=STATE     the partition is PENDING, ACTIVE, INACTIVE or gone`,
+  partition/ID=STATE     the partition is PENDING, ACTIVE, INACTIVE or gone
+  partition/ID=STEP      the scale-down of the partition has reached a step, or the partition is gone:
+                           quiet      no query reads from its owners
+                           in-blocks  in addition, queries find all its data in blocks
+                           stoppable  its owners can stop for good
+                           removable  it can be removed`,
 		Example: "  ringctl wait --for=healthy --stable-for 30s\n  ringctl wait --for=joined=ingester-3 --ring ingester\n  ringctl wait --for=partition/3=INACTIVE --for=converged --max 2m",
 		RunE:    func(c *cobra.Command, _ []string) error { return o.run(c.Context()) },
 	}
@@ -54,7 +59,7 @@ Conditions (all of several --for must hold):
 		"ignore nodes that cannot be reached, for example through a tunnel; implies --assume-ready")
 	flags.Var(cli.DurationValue(&o.interval, 5*time.Second), "interval", "poll interval")
 	_ = c.RegisterFlagCompletionFunc("ring", f.CompleteAnyRing)
-	return cli.WithRules(c, cli.Unused("from kafka-config"))
+	return cli.WithRules(c, cli.Unused("from"))
 }
 
 func (o *waitOptions) run(ctx context.Context) error {
@@ -72,7 +77,7 @@ func (o *waitOptions) run(ctx context.Context) error {
 		return cli.UsageError("--ring has no effect with --for=converged, which compares all rings")
 	}
 	for _, s := range o.conditions {
-		cond, err := o.parseCondition(s)
+		cond, err := o.parseCondition(ctx, s)
 		if err != nil {
 			return err
 		}

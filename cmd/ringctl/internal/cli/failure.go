@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/monitor"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
@@ -34,6 +35,9 @@ func (p *Printer) ExitCode(ctx context.Context, err error) int {
 	}
 	code, message, hint := model.CodeOf(err), strings.TrimSpace(err.Error()), p.AsTyped(model.HintOf(err))
 	_, typed := errors.AsType[*model.Error](err)
+	if _, unreachable := errors.AsType[*client.UnreachableError](err); unreachable {
+		typed = true
+	}
 	switch {
 	case errors.Is(ctx.Err(), context.Canceled):
 		code, message, hint = model.CodeInterrupted, "interrupted", ""

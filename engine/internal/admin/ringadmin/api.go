@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 
+	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 )
@@ -40,17 +41,17 @@ func (c *Console) apiRoutes(mux *http.ServeMux) {
 }
 
 // post adds the route of a change: it authorizes the request, reads its body and performs the change.
-func (c *Console) post(mux *http.ServeMux, pattern string, build func(r *http.Request) (attempt, error)) {
+func (c *Console) post(mux *http.ServeMux, pattern string, build func(r *http.Request) (*request, error)) {
 	mux.HandleFunc("POST "+pattern, func(w http.ResponseWriter, r *http.Request) {
 		r.Body = http.MaxBytesReader(w, r.Body, ringapi.MaxRequest)
 		actor, err := c.authorize(r)
-		var a attempt
+		var q *request
 		if err == nil {
-			a, err = build(r)
+			q, err = build(r)
 		}
 		var change ringapi.Change
 		if err == nil {
-			change, err = c.perform(r, actor, a)
+			change, err = c.perform(r, actor, c.attemptOf(q, nil))
 		}
 		if err != nil {
 			c.fail(w, r, "", err)
@@ -160,11 +161,11 @@ func (c *Console) apiDrain(req *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	in := ringapi.DrainInput{Partition: p, NotUploaded: -1, Horizon: c.cfg.QueryHorizon}
+	s := ringapi.DrainStatus{Partition: p.ID, State: p.State, Since: p.Since, Locked: p.Locked, NotUploaded: -1}
 	if c.owns(p.ID) {
-		in.Prepared = c.cfg.Downscaler.DownscalePrepared()
+		s.Prepared = c.cfg.Downscaler.DownscalePrepared()
 		if c.cfg.Uploader != nil {
-			in.NotUploaded = c.cfg.Uploader.NotUploadedBytes()
+			s.NotUploaded = c.cfg.Uploader.NotUploadedBytes()
 		}
 	}
 	if c.cfg.SpanLog != nil {
@@ -172,9 +173,37 @@ func (c *Console) apiDrain(req *http.Request) (any, error) {
 		if err != nil {
 			return nil, &ringapi.Error{Code: ringapi.CodeUnavailable, Message: err.Error()}
 		}
-		in.Unbuilt = l.Unbuilt(p.ID)
+		s.Unbuilt = l.Unbuilt(p.ID)
 	}
-	return ringapi.BuildDrainStatus(in, c.now()), nil
+	key := c.parts[req.PathValue("ring")].Key
+	err = c.lookWith(req.Context(), func(ctx context.Context, cl *client.Client) error {
+		return c.judgeDrain(ctx, cl, key, &s)
+	})
+	if err != nil {
+		return nil, refusalOf(err, key, partitionSubject(p.ID))
+	}
+	return s, nil
+}
+
+// judgeDrain adds what ringctl partition drain would say, and then ringctl partition remove.
+func (c *Console) judgeDrain(ctx context.Context, cl *client.Client, key string, s *ringapi.DrainStatus) error {
+	d, err := cl.DrainStatus(ctx, client.DrainRequest{Ring: key, Partition: s.Partition, Window: c.cfg.QueryHorizon})
+	if err != nil {
+		return err
+	}
+	s.Owners, s.ReadableUntil, s.Safe, s.Blocking, s.Next = d.Owners, d.QuietAt, d.Safe, d.Blocking, d.Next
+	if !d.Safe {
+		return nil
+	}
+	p, err := cl.PlanPartition(ctx,
+		client.PartitionRequest{Ring: key, Partition: s.Partition, Action: client.RemovePartition})
+	if err != nil {
+		return err
+	}
+	if refusal := errors.Unwrap(p.Allowed(false)); refusal != nil {
+		s.Safe, s.Blocking, s.Next = false, []string{refusal.Error()}, "check again: "+refusal.Error()
+	}
+	return nil
 }
 
 func (c *Console) apiSpanLog(req *http.Request) (any, error) {
@@ -209,44 +238,46 @@ func (c *Console) owns(id int32) bool {
 	return ok && own.ID == id
 }
 
-func (c *Console) apiForget(req *http.Request) (attempt, error) {
+func (c *Console) apiForget(req *http.Request) (*request, error) {
 	r, err := c.ring(req.PathValue("ring"))
 	if err != nil {
-		return attempt{}, err
+		return nil, err
 	}
 	var f ringapi.ForgetRequest
 	err = decode(req, &f)
-	return c.forgetAttempt(r, f), err
+	return forgetRequest(r, f), err
 }
 
-func (c *Console) apiChangePartition(req *http.Request) (attempt, error) {
+func (c *Console) apiChangePartition(req *http.Request) (*request, error) {
 	r, id, err := c.partitionPath(req)
 	if err != nil {
-		return attempt{}, err
+		return nil, err
 	}
 	var f ringapi.PartitionRequest
-	err = decode(req, &f)
-	return c.partitionAttempt(r, id, f), err
+	if err := decode(req, &f); err != nil {
+		return nil, err
+	}
+	return partitionRequest(r, id, f)
 }
 
-func (c *Console) apiRemovePartition(req *http.Request) (attempt, error) {
+func (c *Console) apiRemovePartition(req *http.Request) (*request, error) {
 	r, id, err := c.partitionPath(req)
 	if err != nil {
-		return attempt{}, err
+		return nil, err
 	}
 	var f ringapi.PartitionRemoveRequest
 	err = decode(req, &f)
-	return c.partitionRemoveAttempt(r, id, f), err
+	return removePartitionRequest(r, id, f), err
 }
 
-func (c *Console) apiRemoveOwner(req *http.Request) (attempt, error) {
+func (c *Console) apiRemoveOwner(req *http.Request) (*request, error) {
 	r, err := c.partitionRing(req.PathValue("ring"))
 	if err != nil {
-		return attempt{}, err
+		return nil, err
 	}
 	var f ringapi.OwnerRemoveRequest
 	err = decode(req, &f)
-	return c.ownerRemoveAttempt(r, f), err
+	return removeOwnerRequest(r, f), err
 }
 
 // partitionPath returns the ring and the partition in the path.

@@ -30,6 +30,9 @@ type authorizer struct {
 // minTokenLength is the minimum length of a bearer token.
 const minTokenLength = 16
 
+var errDisabled = &ringapi.Error{Code: ringapi.CodeDenied, Message: "changes over HTTP are disabled on this server",
+	Hint: "set ring_admin.token_file, or use ringctl over the gossip port"}
+
 // enabled reports whether a credential for changes is configured.
 func (g *authorizer) enabled() bool { return g.tokenFile != "" || g.clientCerts || g.isAdmin != nil }
 
@@ -37,8 +40,7 @@ func (g *authorizer) enabled() bool { return g.tokenFile != "" || g.clientCerts 
 // header. A certificate, or a token entered into a form, needs a form signed by this process.
 func (g *authorizer) authorize(r *http.Request, now time.Time) (actor string, err error) {
 	if !g.enabled() {
-		return "", &ringapi.Error{Code: ringapi.CodeDenied, Message: "changes over HTTP are disabled on this server",
-			Hint: "set ring_admin.token_file, or use ringctl over the gossip port"}
+		return "", errDisabled
 	}
 	if err := g.sameSite(r); err != nil {
 		return "", err

@@ -8,6 +8,7 @@ import (
 	"crypto/x509/pkix"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"log/slog"
 	"net/http"
@@ -52,6 +53,7 @@ func TestClientCertificates(t *testing.T) {
 	s := newStage(t)
 	s.cfg.ClientCertificates, s.cfg.TokenFile = true, ""
 	s.open()
+	s.putRing("collectors/ring", pairs{"id": "alive", "state": "ACTIVE"})
 	send := func(verified bool, csrf string) int {
 		s.putRing("collectors/ring", pairs{"id": "dead", "state": "ACTIVE", "beat": "5m"})
 		rec := httptest.NewRecorder()
@@ -70,7 +72,7 @@ func TestClientCertificates(t *testing.T) {
 	if audit := s.showAudit(); !strings.Contains(audit, "cert:alice forget dead") {
 		t.Errorf("audit: %s", audit)
 	}
-	req := httptest.NewRequest(http.MethodGet, "/ingester/ring", nil)
+	req := httptest.NewRequest(http.MethodGet, "/ingester/ring?forget=dead", nil)
 	req.TLS = certRequest(true, nil).TLS
 	rec := httptest.NewRecorder()
 	s.putRing("collectors/ring", pairs{"id": "dead", "state": "ACTIVE", "beat": "5m"})
@@ -126,11 +128,14 @@ func TestBodyLimit(t *testing.T) {
 	}
 }
 
-// brokenStore fails in every call.
-type brokenStore struct{ *memkv.Store }
+// brokenStore cannot be read, and hangingStore cannot be changed.
+type (
+	brokenStore  struct{ *memkv.Store }
+	hangingStore struct{ *memkv.Store }
+)
 
 func (brokenStore) Get(context.Context, string) ([]byte, error) { return nil, errors.New("no leader") }
-func (brokenStore) CAS(context.Context, string, func([]byte) ([]byte, bool, error)) error {
+func (hangingStore) CAS(context.Context, string, func([]byte) ([]byte, bool, error)) error {
 	return context.DeadlineExceeded
 }
 
@@ -148,12 +153,18 @@ func TestStoreFailures(t *testing.T) {
 			t.Errorf("%v: %s", w, got)
 		}
 	}
-	got := s.exec([]string{"POST", "/api/ring/v1/rings/ingester/forget", "bearer=" + adminToken, `json={"instance":"a","reason":"r"}`})
+	got := s.exec([]string{"GET", "/api/ring/v1/rings"})
+	if !strings.HasPrefix(got, "200") || strings.Count(got, "no leader") != 3 {
+		t.Errorf("the list must survive rings that cannot be read: %s", got)
+	}
+	s.cfg.Rings[0].Store = hangingStore{s.store}
+	s.open()
+	s.putRing("collectors/ring", pairs{"id": "alive", "state": "ACTIVE"})
+	s.putRing("collectors/ring", pairs{"id": "a", "state": "ACTIVE", "beat": "5m"})
+	got = s.exec([]string{"POST", "/api/ring/v1/rings/ingester/forget", "bearer=" + adminToken,
+		`json={"instance":"a","reason":"r"}`})
 	if !strings.HasPrefix(got, "504") || !strings.Contains(got, "may or may not") {
 		t.Errorf("a change that timed out: %s", got)
-	}
-	if got := s.exec([]string{"GET", "/api/ring/v1/rings"}); !strings.HasPrefix(got, "200") || strings.Count(got, "no leader") != 3 {
-		t.Errorf("the list must survive rings that cannot be read: %s", got)
 	}
 }
 
@@ -194,6 +205,10 @@ func TestManyAtOnce(t *testing.T) {
 	for i := range n {
 		s.putRing("collectors/ring", pairs{"id": string(rune('a' + i)), "state": "ACTIVE", "beat": "5m"})
 	}
+	for i := range n {
+		s.putRing("collectors/live-store", pairs{"id": fmt.Sprint("alive-", i), "state": "ACTIVE"})
+	}
+	s.putRing("collectors/ring", pairs{"id": "z", "state": "ACTIVE"})
 	var wg sync.WaitGroup
 	for i := range n {
 		wg.Go(func() {
@@ -208,7 +223,7 @@ func TestManyAtOnce(t *testing.T) {
 		})
 	}
 	wg.Wait()
-	if got := s.show("collectors/ring"); got != "" {
+	if got := s.show("collectors/ring"); !strings.HasPrefix(got, "z ") {
 		t.Errorf("left over: %s", got)
 	}
 	if got := strings.Count(s.showAudit(), " forget "); got != n {

@@ -21,6 +21,7 @@ import (
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/internal/support/metric"
+	"github.com/ringctl/ringctl/internal/support/slowlock"
 )
 
 // Ring is an instance ring to serve.
@@ -47,7 +48,6 @@ type Downscaler interface {
 	// Key returns the key of the partition ring, Current the partition in the latest snapshot.
 	Key() string
 	Current() (partition.Partition, bool)
-	ChangeState(ctx context.Context, to partition.State) error
 	// PrepareDownscale fails with membership.ErrNotInactive if the partition is not INACTIVE.
 	PrepareDownscale(ctx context.Context) error
 	CancelDownscale(ctx context.Context) error
@@ -81,6 +81,14 @@ type Config struct {
 	// Outlooks reads the next steps of the partitions that are on their way out, for the View of a [Headline]. It may
 	// be nil, and may return nil.
 	Outlooks func(context.Context, *model.Snapshot) *client.Outlooks
+	// OpenClient returns a client that starts at this process. It checks and makes all changes of rings.
+	OpenClient func(client.Host) (*client.Client, error)
+	// ForgetDisks records that disks will not return. It is nil in a process that keeps no records of disks.
+	ForgetDisks func(context.Context, ringapi.ForgetDisks) error
+	// WritePath returns the write path of a tenant.
+	WritePath func(tenant string) string
+	// Visible returns a text without the tenants that the caller of a request may not see.
+	Visible func(ctx context.Context, text string) string
 	// QueryHorizon is the time for which queries read recent data from the owners of an INACTIVE partition.
 	QueryHorizon time.Duration
 	// TokenFile contains the bearer token for changes; ClientCertificates also accepts verified certificates.
@@ -110,6 +118,8 @@ type Console struct {
 	pages   map[string]*template.Template
 	rings   map[string]*Ring          // by name and by key
 	parts   map[string]*PartitionRing // by name and by key
+	// changing is held during a change, and looking while the cluster is read for a caller without a credential.
+	changing, looking slowlock.Mutex
 }
 
 // New returns a console. reg may be nil.
@@ -170,13 +180,17 @@ func (c *Console) Handler() http.Handler {
 	mux := http.NewServeMux()
 	for i := range c.cfg.Rings {
 		r := &c.cfg.Rings[i]
-		mux.HandleFunc("GET "+r.Path, func(w http.ResponseWriter, req *http.Request) { c.ringPage(w, req, r) })
-		mux.HandleFunc("POST "+r.Path, func(w http.ResponseWriter, req *http.Request) { c.ringForm(w, req, r) })
+		get, post := c.withForms(r.Title, ringForm(r),
+			func(w http.ResponseWriter, req *http.Request) { c.ringPage(w, req, r) })
+		mux.Handle("GET "+r.Path, get)
+		mux.Handle("POST "+r.Path, post)
 	}
 	for i := range c.cfg.PartitionRings {
 		r := &c.cfg.PartitionRings[i]
-		mux.HandleFunc("GET "+r.Path, func(w http.ResponseWriter, req *http.Request) { c.partitionPage(w, req, r) })
-		mux.HandleFunc("POST "+r.Path, func(w http.ResponseWriter, req *http.Request) { c.partitionForm(w, req, r) })
+		get, post := c.withForms(r.Title, partitionForm(r),
+			func(w http.ResponseWriter, req *http.Request) { c.partitionPage(w, req, r) })
+		mux.Handle("GET "+r.Path, get)
+		mux.Handle("POST "+r.Path, post)
 	}
 	c.apiRoutes(mux)
 	mux.HandleFunc("GET /memberlist", c.memberlist)
@@ -294,12 +308,5 @@ func (c *Console) viewOf(r *PartitionRing, d *partition.Desc, owners *ring.Desc,
 
 // storeError converts an error of the store.
 func storeError(key string, err error) error {
-	e := &ringapi.Error{Code: ringapi.CodeUnavailable, Ring: key, Message: err.Error()}
-	switch {
-	case errors.Is(err, context.DeadlineExceeded):
-		e.Code, e.Hint = ringapi.CodeTimeout, "the change may or may not have taken effect; check the ring"
-	case errors.Is(err, kv.ErrConflict), errors.Is(err, kv.ErrNoChange):
-		e.Hint = "retry in a second"
-	}
-	return e
+	return &ringapi.Error{Code: ringapi.CodeUnavailable, Ring: key, Message: err.Error()}
 }

@@ -11,9 +11,10 @@
 //
 // auth.go authorizes every change. Changes are disabled unless a token file or client certificates are
 // configured. Each one needs a credential, a reason and protection against forged forms, and becomes one
-// line in the audit log. edit.go contains the changes as pure functions of the ring's value.
+// line in the audit log.
 //
-// judge.go takes health, copies, margins and next steps from the code that ringctl uses.
+// The package has no rule of its own about what is safe. request.go has ringctl's client check and make each change,
+// and judge.go takes health, copies, margins and next steps from ringctl's model.
 //
-// The package shows and edits the view of this process. To compare the views of several, use ringctl.
+// The pages show the view of this process. To compare the views of several, use ringctl.
 package ringadmin

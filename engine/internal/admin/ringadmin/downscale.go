@@ -2,11 +2,9 @@ package ringadmin
 
 import (
 	"context"
-	"errors"
 	"net/http"
-	"time"
 
-	"github.com/ringctl/ringctl/engine/internal/node/membership"
+	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
@@ -40,37 +38,31 @@ func (c *Console) preparePartitionDownscale(w http.ResponseWriter, r *http.Reque
 				Message: "the partition is PENDING and cannot be scaled down", Hint: "wait until it is ACTIVE"})
 			return
 		}
-		c.movePartition(w, r, "prepare-partition-downscale", partition.Inactive)
+		c.movePartition(w, r, "prepare-partition-downscale", part.ID, client.Deactivate)
 	case http.MethodDelete:
 		if part.State == partition.Pending {
 			writeJSON(w, http.StatusOK, stateOfPartition(part)) // nothing was prepared
 			return
 		}
-		c.movePartition(w, r, "cancel-partition-downscale", partition.Active)
+		c.movePartition(w, r, "cancel-partition-downscale", part.ID, client.Activate)
 	default:
 		c.methodNotAllowed(w, r)
 	}
 }
 
-// movePartition changes the state of this process's partition and responds with the new state. The snapshot may
-// still contain the old one.
-func (c *Console) movePartition(w http.ResponseWriter, r *http.Request, action string, to partition.State) {
-	d := c.cfg.Downscaler
-	before, _ := d.Current()
-	after := before
-	if before.State != to {
-		after.State, after.StateTimestamp = to, max(c.now().Unix(), before.StateTimestamp+1)
+// movePartition changes the state of this process's partition and responds with the new state.
+func (c *Console) movePartition(w http.ResponseWriter, r *http.Request, action string, id int32, to client.Action) {
+	in := c.parts[c.cfg.Downscaler.Key()]
+	q := requestIn(in, action, "own partition", "", client.PartitionRequest{Partition: id, Action: to})
+	if !c.ownChange(w, r, c.attemptOf(q, nil)) {
+		return
 	}
-	e := edit{before: describePartition(before), after: describePartition(after), changed: before.State != to}
-	if c.ownChange(w, r, action, e, func(ctx context.Context) error {
-		err := d.ChangeState(ctx, to)
-		if errors.Is(err, partition.ErrLocked) || errors.Is(err, partition.ErrNotAllowed) || errors.Is(err, partition.ErrDoesNotExist) {
-			return partitionError(partitionSubject(before.ID), before, to.String(), err)
-		}
-		return err
-	}) {
-		writeJSON(w, http.StatusOK, stateOfPartition(after))
+	d, err := in.load(r.Context()) // the snapshot of the process may still have the old state
+	if err != nil {
+		c.fail(w, r, "", err)
+		return
 	}
+	writeJSON(w, http.StatusOK, stateOfPartition(d.Partitions[id]))
 }
 
 func stateOfPartition(p partition.Partition) partitionState {
@@ -94,47 +86,43 @@ func (c *Console) prepareDownscale(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 		_, _ = w.Write([]byte(text)) // fails only if the client disconnected
 	case http.MethodPost:
-		if c.ownChange(w, r, "prepare-downscale", edit{before: text, after: "set", changed: text != "set"}, func(ctx context.Context) error {
-			err := d.PrepareDownscale(ctx)
-			if errors.Is(err, membership.ErrNotInactive) || errors.Is(err, partition.ErrDoesNotExist) {
-				return &ringapi.Error{Code: ringapi.CodeNotAllowed, Message: err.Error()}
-			}
-			return err
-		}) {
-			w.WriteHeader(http.StatusNoContent)
-		}
+		c.markDownscale(w, r, "prepare-downscale", outcome{before: text, after: "set"}, d.PrepareDownscale)
 	case http.MethodDelete:
-		if c.ownChange(w, r, "cancel-downscale", edit{before: text, after: "unset", changed: text != "unset"}, d.CancelDownscale) {
-			w.WriteHeader(http.StatusNoContent)
-		}
+		c.markDownscale(w, r, "cancel-downscale", outcome{before: text, after: "unset"}, d.CancelDownscale)
 	default:
 		c.methodNotAllowed(w, r)
 	}
 }
 
-// ownChange makes and records the change e of this process's partition. It responds to errors itself.
-func (c *Console) ownChange(w http.ResponseWriter, r *http.Request, action string, e edit, run func(context.Context) error) bool {
+// markDownscale makes a change that concerns only the shutdown of this process.
+func (c *Console) markDownscale(w http.ResponseWriter, r *http.Request, action string, o outcome,
+	mark func(context.Context) error) {
+	o.changed = o.before != o.after
+	run := func(ctx context.Context) (outcome, error) {
+		if err := mark(ctx); err != nil {
+			return outcome{before: o.before}, err
+		}
+		return o, nil
+	}
+	if c.ownChange(w, r, attempt{action: action, ring: c.cfg.Downscaler.Key(), subject: "own partition", run: run}) {
+		w.WriteHeader(http.StatusNoContent)
+	}
+}
+
+// ownChange makes and records a change of this process's partition. It responds to errors itself.
+func (c *Console) ownChange(w http.ResponseWriter, r *http.Request, a attempt) bool {
 	actor, err := c.authorizeOwn(r)
 	if err == nil {
-		reason := r.URL.Query().Get("reason")
-		if reason == "" || ringapi.ValidateReason(reason) != nil {
-			reason = r.Method + " " + r.URL.Path
+		a.reason = r.URL.Query().Get("reason")
+		if ringapi.ValidateReason(a.reason) != nil {
+			a.reason = r.Method + " " + r.URL.Path
 		}
-		_, err = c.perform(r, actor, attempt{
-			action: action, ring: c.cfg.Downscaler.Key(), subject: "own partition", reason: reason,
-			run: func(ctx context.Context, _ time.Time) (edit, string, error) {
-				if err := run(ctx); err != nil {
-					return edit{before: e.before}, "", err
-				}
-				return e, "", nil
-			},
-		})
+		_, err = c.perform(r, actor, a)
 	}
 	if err != nil {
 		c.fail(w, r, "", err)
-		return false
 	}
-	return true
+	return err == nil
 }
 
 // authorizeOwn authorizes a downscale request.

@@ -1,103 +1,76 @@
 package ringadmin
 
 import (
-	"net/http"
+	"net/url"
 	"strconv"
 
-	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
-// parseForm reads a form within the size limit.
-func parseForm(w http.ResponseWriter, r *http.Request) error {
-	r.Body = http.MaxBytesReader(w, r.Body, ringapi.MaxRequest)
-	if err := r.ParseForm(); err != nil {
-		return &ringapi.Error{Code: ringapi.CodeInvalid, Message: "invalid form: " + err.Error()}
-	}
-	return nil
-}
+// formReader returns the request that the fields of a form name; nil if they name none. The same fields in the address
+// of a page show the form. The reason is checked later, because it is typed there.
+type formReader func(fields url.Values) (*request, error)
 
-// submit authorizes a form, performs the change that build returns, and redirects to the page.
-func (c *Console) submit(w http.ResponseWriter, r *http.Request, title string, build func() (attempt, error)) {
-	err := parseForm(w, r)
-	var actor string
-	if err == nil {
-		actor, err = c.authorize(r)
-	}
-	var a attempt
-	if err == nil {
-		a, err = build()
-	}
-	if err == nil {
-		_, err = c.perform(r, actor, a)
-	}
-	if err != nil {
-		c.fail(w, r, title, err)
-		return
-	}
-	w.Header().Set("Location", "#")
-	w.WriteHeader(http.StatusFound)
-}
-
-// ringForm accepts forget=<id> with a reason, and force=true for live instances.
-func (c *Console) ringForm(w http.ResponseWriter, req *http.Request, r *Ring) {
-	c.submit(w, req, r.Title, func() (attempt, error) {
-		f := ringapi.ForgetRequest{
-			Instance: req.PostFormValue("forget"), Reason: req.PostFormValue("reason"),
-			Force: req.PostFormValue("force") == "true",
+// ringForm reads dskit's field forget, and in addition everywhere and force.
+func ringForm(r *Ring) formReader {
+	return func(fields url.Values) (*request, error) {
+		if !fields.Has("forget") {
+			return nil, nil
 		}
-		return c.forgetAttempt(r, f), f.Validate()
-	})
+		f := ringapi.ForgetRequest{Instance: fields.Get("forget"), Reason: fields.Get("reason"),
+			Force: fields.Get("force") == "true", Everywhere: fields.Get("everywhere") == "true"}
+		return forgetRequest(r, f), ringapi.ValidateID("instance", f.Instance)
+	}
 }
 
-// partitionForm accepts dskit's actions change_state, change_state_and_lock and state_change_lock, and in addition
+// partitionForm reads dskit's actions change_state, change_state_and_lock and state_change_lock, and in addition
 // remove_partition and remove_owner.
-func (c *Console) partitionForm(w http.ResponseWriter, req *http.Request, r *PartitionRing) {
-	c.submit(w, req, r.Title, func() (attempt, error) {
-		reason := req.PostFormValue("reason")
-		action := req.PostFormValue("action")
-		if action == "remove_owner" {
-			f := ringapi.OwnerRemoveRequest{Owner: req.PostFormValue("owner_id"), Reason: reason, Force: req.PostFormValue("force") == "true"}
-			return c.ownerRemoveAttempt(r, f), f.Validate()
+func partitionForm(r *PartitionRing) formReader {
+	return func(fields url.Values) (*request, error) {
+		if !fields.Has("action") {
+			return nil, nil
 		}
-		id, err := parsePartition(req.PostFormValue("partition_id"))
+		action, reason, force := fields.Get("action"), fields.Get("reason"), fields.Get("force") == "true"
+		if action == "remove_owner" {
+			f := ringapi.OwnerRemoveRequest{Owner: fields.Get("owner_id"), Reason: reason, Force: force}
+			return removeOwnerRequest(r, f), ringapi.ValidateID("owner", f.Owner)
+		}
+		id, err := parsePartition(fields.Get("partition_id"))
 		if err != nil {
-			return attempt{}, err
+			return nil, err
 		}
 		if action == "remove_partition" {
-			f := ringapi.PartitionRemoveRequest{Reason: reason}
-			return c.partitionRemoveAttempt(r, id, f), f.Validate()
+			return removePartitionRequest(r, id, ringapi.PartitionRemoveRequest{Reason: reason, Force: force}), nil
 		}
-		f, err := partitionFormRequest(req, action, reason)
+		f, err := partitionFields(fields, action)
 		if err != nil {
-			return attempt{}, err
+			return nil, err
 		}
-		return c.partitionAttempt(r, id, f), f.Validate()
-	})
+		f.Reason, f.Force = reason, force
+		return partitionRequest(r, id, f)
+	}
 }
 
-// partitionFormRequest reads the fields of dskit's actions.
-func partitionFormRequest(req *http.Request, action, reason string) (ringapi.PartitionRequest, error) {
-	f := ringapi.PartitionRequest{Reason: reason}
-	lock := true
+// partitionFields reads the fields of dskit's actions.
+func partitionFields(fields url.Values, action string) (f ringapi.PartitionRequest, _ error) {
 	switch action {
 	case "change_state":
-		f.State = req.PostFormValue("partition_state")
 	case "change_state_and_lock":
-		f.State, f.Lock = req.PostFormValue("partition_state"), &lock
+		f.Lock = new(true)
 	case "state_change_lock":
-		var err error
-		if lock, err = strconv.ParseBool(req.PostFormValue("locked")); err != nil {
+		lock, err := strconv.ParseBool(fields.Get("locked"))
+		if err != nil {
 			return f, &ringapi.Error{Code: ringapi.CodeInvalid, Message: "locked must be true or false"}
 		}
-		f.Lock = &lock
-		return f, nil
+		return ringapi.PartitionRequest{Lock: &lock}, nil
 	default:
 		return f, &ringapi.Error{Code: ringapi.CodeInvalid, Message: "unknown action " + strconv.Quote(action),
 			Hint: "change_state, change_state_and_lock, state_change_lock, remove_partition, remove_owner"}
 	}
-	if _, ok := partition.ParseState(f.State); !ok || f.State == "" {
-		return f, &ringapi.Error{Code: ringapi.CodeInvalid, Message: "unknown partition_state " + strconv.Quote(f.State)}
+	f.State = fields.Get("partition_state")
+	if _, ok := ringapi.ParsePartitionState(f.State); !ok {
+		return f, &ringapi.Error{Code: ringapi.CodeInvalid, Message: "unknown partition_state " + strconv.Quote(f.State),
+			Hint: "use PartitionActive or PartitionInactive"}
 	}
 	return f, nil
 }

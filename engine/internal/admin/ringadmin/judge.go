@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -13,6 +14,7 @@ import (
 	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 	"github.com/ringctl/ringctl/internal/ops/tracks"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 )
@@ -29,6 +31,9 @@ type judgement struct {
 	CanLose        string
 	Drawing        *drawing
 	Lookup         lookup
+	// Absent are the replicas that have left the ring with spans, and ForgetPath is the page that forgets them.
+	Absent     []ringapi.Absence
+	ForgetPath string
 }
 
 // lookup is the form that marks a trace in the drawing, and its result.
@@ -64,11 +69,25 @@ func (c *Console) snapshotOf(state *Headline, r *Ring, instances *ring.Desc, pr 
 	return model.Build(view, options), true
 }
 
+// listAbsent adds the absent replicas of a ring. Only processes know of them, so any reading is better than none.
+func (j *judgement) listAbsent(state *Headline, r *Ring) {
+	j.ForgetPath = r.Path
+	if state == nil || state.View == nil {
+		return
+	}
+	j.Absent = slices.DeleteFunc(state.View.Absent(""), func(a ringapi.Absence) bool {
+		return a.Ring != r.Name && (a.Ring != ringapi.HeldByKafka || r.Name != ringapi.HeldByLiveStores)
+	})
+}
+
 // describe fills the facts and the drawing of the ring with a key, and looks up the trace that a request names.
-func (j *judgement) describe(req *http.Request, key string, write, read *model.Quorum) {
-	switch margin, known := tracks.Margin(write, read); {
-	case write == nil && read == nil:
-	case !known:
+func (j *judgement) describe(req *http.Request, key string, unused bool, writePath func(tenant string) string) {
+	write, read := j.snapshot.Margins(key)
+	margin, known := tracks.Margin(write, read)
+	unproven := j.HeartbeatsOnly && known && margin > 0 // can-stop would ask the processes
+	switch {
+	case unused, write == nil && read == nil:
+	case !known, unproven:
 		j.CanLose = "unknown"
 	case margin < 0:
 		j.CanLose = "failing"
@@ -78,13 +97,16 @@ func (j *judgement) describe(req *http.Request, key string, write, read *model.Q
 	if j.picture == nil {
 		return
 	}
-	j.Facts = j.picture.Facts()
+	j.Facts = append(j.picture.Missing(), j.picture.CopiesFact())
+	if !j.HeartbeatsOnly || (known && margin < 0) {
+		j.Facts = append(j.Facts, j.picture.MarginFact())
+	}
 	j.Lookup = lookup{Trace: strings.TrimSpace(req.URL.Query().Get("trace")), Tenant: req.URL.Query().Get("tenant")}
-	j.Drawing = draw(j.picture, j.find(key))
+	j.Drawing = draw(j.picture, j.find(key, writePath))
 }
 
 // find returns the place of the trace of the form, and describes it.
-func (j *judgement) find(ringKey string) tracks.Spot {
+func (j *judgement) find(ringKey string, writePath func(tenant string) string) tracks.Spot {
 	l := &j.Lookup
 	if l.Trace == "" {
 		return tracks.Spot{}
@@ -96,21 +118,44 @@ func (j *judgement) find(ringKey string) tracks.Spot {
 	}
 	tenant := cmp.Or(l.Tenant, model.DefaultTenant)
 	key := trace.Token(tenant, id)
-	places, err := j.snapshot.Lookup(model.LookupRequest{Key: key, Ring: ringKey})
+	size, sizeKnown := j.snapshot.ShardSize(tenant)
+	places, err := j.snapshot.Lookup(model.LookupRequest{Key: key, Ring: ringKey, Tenant: tenant, ShardSize: size})
 	if err != nil || len(places) == 0 {
 		l.Result = "This ring has no place for the trace."
 		return tracks.Spot{}
 	}
-	var ids []string
-	for _, replica := range places[0].Replicas {
-		ids = append(ids, replica.ID)
+	if path := writePath(tenant); (path == "replicated") != (places[0].Kind == "ring") {
+		l.Result = "The tenant " + tenant + " has the write path " + path + ", so its spans do not go to this ring."
+		return tracks.Spot{}
 	}
-	l.Result = "The line marks the trace. Unless the tenant " + tenant + " has a shuffle shard, its new spans go to " +
-		cmp.Or(strings.Join(ids, ", "), "no instance") + "."
+	l.Result = describePlace(&places[0])
+	if !sizeKnown {
+		l.Result += " That differs if the tenant " + tenant + " has a shuffle shard."
+	}
 	if p := places[0].Partition; p != nil {
 		return j.picture.SpotOfPartition(*p)
 	}
 	return j.picture.SpotOfKey(key)
+}
+
+// describePlace says where the new spans of a trace go.
+func describePlace(p *model.Placement) string {
+	var taking, others []string
+	for _, replica := range p.Replicas {
+		if replica.Write && replica.Health == model.Healthy {
+			taking = append(taking, replica.ID)
+		} else {
+			others = append(others, replica.ID)
+		}
+	}
+	text := "The line marks the trace. Its new spans go to " + strings.Join(taking, ", ") + "."
+	if !p.WriteOK || len(taking) == 0 {
+		text = "The line marks the trace. Its new spans reach too few replicas."
+	}
+	if len(others) > 0 {
+		text += " They do not reach " + strings.Join(others, ", ") + "."
+	}
+	return text
 }
 
 // outlooks returns what is known about the partitions that are on their way out; nil if nothing was read.

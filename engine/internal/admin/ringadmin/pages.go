@@ -92,13 +92,15 @@ func relative(root, target string) string {
 }
 
 // pageNames are the names of the templates.
-var pageNames = [...]string{"first.html", "home.html", "ring.html", "partition.html", "memberlist.html", "error.html"}
+var pageNames = [...]string{"first.html", "home.html", "ring.html", "partition.html", "change.html", "memberlist.html",
+	"error.html"}
 
 // parsePages reads the templates, each with the layout.
 func parsePages() (map[string]*template.Template, error) {
 	pages := map[string]*template.Template{}
-	functions := template.FuncMap{"ago": ago, "stamp": stampTime, "percent": percent, "versions": versions,
-		"relative": relative, "size": humanize.Bytes[int]}
+	functions := template.FuncMap{"ago": ago, "stamp": stampTime, "percent": percent, "marks": marks,
+		"extent": func(h ringapi.Holder) string { return ringapi.HolderExtent(h) }, "relative": relative,
+		"size": humanize.Bytes[int]}
 	for _, name := range pageNames {
 		t, err := template.New("layout.html").Funcs(functions).
 			ParseFS(pageFiles, "page/layout.html", "page/"+name)

@@ -285,7 +285,8 @@ func TestPagesUseTheReadingOfTheCluster(t *testing.T) {
 		}
 	}
 	check("/ingester/ring", "ingester-c is down", "100 % of keys have two healthy copies", "Cannot lose another instance")
-	check("/ingester/ring?trace=1f", `class="hand"`, "its new spans go to ingester-")
+	check("/ingester/ring?trace=1f", `class="hand"`, "go to ingester-a, ingester-b. They do not reach ingester-c.")
+	check("/ingester/ring?trace=1f&tenant=k", "has the write path kafka, so its spans do not go to this ring")
 	check("/ingester/ring?trace=%22%3E%3Cscript%3E", `value="&#34;&gt;&lt;script&gt;"`, `class="found"`)
 	s.editRing(key, func(d *ring.Desc) {
 		d.Instances["new"] = ring.Instance{ID: "new", Zone: "a", Timestamp: s.now.Unix(), Tokens: []uint32{7}}

@@ -2,6 +2,7 @@ package ringadmin
 
 import (
 	"net/http"
+	"net/url"
 	"slices"
 	"strconv"
 
@@ -18,9 +19,7 @@ type partitionRow struct {
 	CanLose, Next string
 	Class         string
 	Cells         [][]ownerCell
-	Moves         []move
-	Removable     bool
-	Gone          []string // owners without instance
+	Changes       []changeLink
 }
 
 type ownerCell struct {
@@ -29,7 +28,8 @@ type ownerCell struct {
 	Class  string
 }
 
-type move struct{ Value, Text string }
+// changeLink leads to the form of a change.
+type changeLink struct{ Text, Link string }
 
 func (c *Console) partitionPage(w http.ResponseWriter, req *http.Request, r *PartitionRing) {
 	d, instances, err := c.loadPartitions(req.Context(), r)
@@ -54,7 +54,8 @@ func (c *Console) partitionPage(w http.ResponseWriter, req *http.Request, r *Par
 	j.snapshot, j.HeartbeatsOnly = c.snapshotOf(data.State, c.rings[r.Instances], instances, r, d)
 	judged, _ := j.snapshot.PartitionRing(model.Printable(r.Key))
 	j.Verdict, j.Problems, j.picture = judged.Verdict, judged.Problems, tracks.OfPartitions(j.snapshot, judged)
-	j.describe(req, judged.Key, judged.Write, judged.Read)
+	j.listAbsent(data.State, c.rings[r.Instances])
+	j.describe(req, judged.Key, judged.Unused, c.cfg.WritePath)
 	outlooks := c.outlooks(req.Context(), j)
 	for _, p := range view.Partitions {
 		part, ok := judged.Partition(p.ID)
@@ -63,6 +64,7 @@ func (c *Console) partitionPage(w http.ResponseWriter, req *http.Request, r *Par
 		}
 		data.Healthy, data.Owners = data.Healthy+part.HealthyOwners, data.Owners+len(part.Owners)
 		row := newPartitionRow(p, part, data.Zones, data.ShowTokens)
+		row.CanLose, row.Changes = j.canLose(judged, part), changesOf(part, relative(data.Root, j.ForgetPath))
 		row.Next, _ = outlooks.Of(j.snapshot, judged, part).Describe(data.Now)
 		data.Rows = append(data.Rows, row)
 	}
@@ -70,21 +72,53 @@ func (c *Console) partitionPage(w http.ResponseWriter, req *http.Request, r *Par
 }
 
 // canLose returns the number of further owners that a partition can lose.
-func canLose(p *model.Partition) string {
-	switch {
-	case p.Verdict == model.Unknown:
-		return "unknown"
-	case p.CanLose == nil:
+func (j *judgement) canLose(r *model.PartitionRing, p *model.Partition) string {
+	switch n := j.snapshot.OwnersToSpare(r, p); {
+	case n == nil && p.Verdict != model.Unknown:
 		return "–"
-	case *p.CanLose < 0:
+	case p.Verdict == model.Unknown, *n > 0 && j.HeartbeatsOnly:
+		return "unknown"
+	case *n < 0:
 		return "failing"
+	default:
+		return strconv.Itoa(*n)
 	}
-	return strconv.Itoa(*p.CanLose)
+}
+
+// changesOf lists the changes that a partition offers. Their forms have the checks. ownersPage shows its owners' ring.
+func changesOf(p *model.Partition, ownersPage string) (links []changeLink) {
+	add := func(text, action string, more ...string) {
+		fields := url.Values{"action": {action}, "partition_id": {strconv.Itoa(int(p.ID))}}
+		if len(more) == 2 {
+			fields.Set(more[0], more[1])
+		}
+		links = append(links, changeLink{text, "?" + fields.Encode()})
+	}
+	if p.State != "ACTIVE" && !p.Locked {
+		add("Activate", "change_state", "partition_state", "PartitionActive")
+	}
+	if p.State != "INACTIVE" && !p.Locked {
+		add("Deactivate", "change_state", "partition_state", "PartitionInactive")
+	}
+	if p.Locked {
+		add("Unlock", "state_change_lock", "locked", "false")
+	} else {
+		add("Lock", "state_change_lock", "locked", "true")
+	}
+	if p.State == "INACTIVE" {
+		add("Remove", "remove_partition")
+	}
+	for _, o := range p.Owners {
+		if o.Health == model.NoInstance || o.Health == model.Unhealthy {
+			fields := url.Values{"forget": {o.Instance}, "everywhere": {"true"}}
+			links = append(links, changeLink{"Forget " + o.Instance, ownersPage + "?" + fields.Encode()})
+		}
+	}
+	return links
 }
 
 func newPartitionRow(p ringapi.Partition, judged *model.Partition, zones []string, tokens bool) partitionRow {
-	row := partitionRow{Partition: p, Judged: judged, CanLose: canLose(judged),
-		Removable: p.State == "INACTIVE" && len(p.Owners) == 0 && !p.Locked}
+	row := partitionRow{Partition: p, Judged: judged}
 	if p.State == "ACTIVE" {
 		row.Class = "ok"
 	}
@@ -98,22 +132,8 @@ func newPartitionRow(p ringapi.Partition, judged *model.Partition, zones []strin
 			cell.Judged = judged.Owners[n].Health
 		}
 		cell.Class = healthClass(cell.Judged)
-		if o.Health == ringapi.Missing {
-			row.Gone = append(row.Gone, o.ID)
-		}
 		z := slices.Index(zones, o.Zone)
 		row.Cells[z] = append(row.Cells[z], cell)
-	}
-	if p.Locked {
-		return row
-	}
-	switch p.State {
-	case "PENDING":
-		row.Moves = []move{{"Active", "change to ACTIVE"}, {"Inactive", "change to INACTIVE"}}
-	case "ACTIVE":
-		row.Moves = []move{{"Inactive", "change to INACTIVE"}}
-	case "INACTIVE":
-		row.Moves = []move{{"Active", "change to ACTIVE"}}
 	}
 	return row
 }

@@ -1,11 +1,7 @@
 package ringadmin
 
 import (
-	"fmt"
-	"maps"
 	"net/http"
-	"slices"
-	"strings"
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
@@ -20,8 +16,6 @@ type ringRow struct {
 	// Judged has its health and its ownership as ringctl shows them.
 	Judged     *model.Instance
 	Hue, Class string
-	// Alive is true if its heartbeat is fresh, so that forgetting it needs force.
-	Alive bool
 }
 
 // zoneRow is one zone on the page.
@@ -44,23 +38,19 @@ func (c *Console) ringPage(w http.ResponseWriter, req *http.Request, r *Ring) {
 	data := struct {
 		layout
 		judgement
-		View     ringapi.Ring
-		Ring     *model.Ring
-		Timeout  string
-		Versions bool
-		Zones    []zoneRow
-		Rows     []ringRow
+		View    ringapi.Ring
+		Ring    *model.Ring
+		Timeout string
+		Zones   []zoneRow
+		Rows    []ringRow
 	}{layout: c.layout(req, r.Title, r.Name, r.Key), View: view, Timeout: humanize.Duration(r.Lookup.HeartbeatTimeout)}
 	j := &data.judgement
 	j.snapshot, j.HeartbeatsOnly = c.snapshotOf(data.State, r, d, nil, nil)
 	judged, _ := j.snapshot.Ring(model.Printable(r.Key))
 	data.Ring, j.Verdict, j.Problems = judged, judged.Verdict, judged.Problems
 	j.picture = tracks.OfRing(j.snapshot, judged, nil)
-	if judged.Unused {
-		j.describe(req, judged.Key, nil, nil)
-	} else {
-		j.describe(req, judged.Key, judged.Write, judged.Read)
-	}
+	j.listAbsent(data.State, r)
+	j.describe(req, judged.Key, judged.Unused, c.cfg.WritePath)
 	for _, z := range judged.Zones {
 		data.Zones = append(data.Zones, zoneRow{z, ownsRange(z.EffectiveSpread)})
 	}
@@ -73,7 +63,7 @@ func (c *Console) ringPage(w http.ResponseWriter, req *http.Request, r *Ring) {
 		if !ok {
 			continue
 		}
-		row := ringRow{Instance: i, Judged: &judged.Instances[n], Alive: i.Health == ringapi.Healthy}
+		row := ringRow{Instance: i, Judged: &judged.Instances[n]}
 		row.Class = healthClass(row.Judged.Health)
 		if j.picture != nil {
 			row.Hue = hueOf(j.picture, n)
@@ -81,27 +71,19 @@ func (c *Console) ringPage(w http.ResponseWriter, req *http.Request, r *Ring) {
 		if !data.ShowTokens {
 			row.Tokens = nil
 		}
-		data.Versions = data.Versions || versions(i.Versions) != ""
 		data.Rows = append(data.Rows, row)
 	}
 	c.render(w, http.StatusOK, "ring.html", data)
 }
 
-// versions describes the versions of an instance by name. It leaves out the marks that only order its own steps.
-func versions(all map[uint64]uint64) string {
-	var texts []string
-	for _, key := range slices.Sorted(maps.Keys(all)) {
-		switch key {
-		case ring.MarkZones, ring.MarkFactor, ring.MarkNew:
-		case ring.MarkStopping, ring.MarkDrained, ring.MarkExcluded:
-			if all[key] != 0 {
-				texts = append(texts, ring.MarkName(key))
-			}
-		default:
-			texts = append(texts, fmt.Sprintf("%d:%d", key, all[key]))
+// marks names what an instance says about itself beside its state. The other versions only order its own steps.
+func marks(versions map[uint64]uint64) (names []string) {
+	for _, key := range []uint64{ring.MarkStopping, ring.MarkDrained, ring.MarkExcluded} {
+		if versions[key] != 0 {
+			names = append(names, ring.MarkName(key))
 		}
 	}
-	return strings.Join(texts, " ")
+	return names
 }
 
 // ownsRange describes the smallest and the largest ownership in a zone.

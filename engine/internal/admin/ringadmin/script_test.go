@@ -8,6 +8,7 @@ import (
 	"io"
 	"log/slog"
 	"maps"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
@@ -19,6 +20,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/ringctl/ringctl/client"
+	"github.com/ringctl/ringctl/engine/internal/admin/localapi"
 	"github.com/ringctl/ringctl/engine/internal/node/membership"
 	"github.com/ringctl/ringctl/internal/cluster/kv/memkv"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
@@ -84,6 +87,9 @@ type stage struct {
 	cfg   Config
 	http  http.Handler
 	down  *fakeDownscaler
+	// form is the address of the form that was shown last, and hidden has its hidden fields.
+	form   string
+	hidden url.Values
 }
 
 const adminToken = "sesame-sesame-sesame"
@@ -107,7 +113,9 @@ func newStage(t *testing.T) *stage {
 		},
 		PartitionRings: []PartitionRing{{Name: "livestore-partitions", Title: "Partition ring", Key: "collectors/livestore-partitions",
 			Path: "/partition-ring", Store: s.store, Instances: "live-store"}},
-		Now: func() time.Time { return s.now },
+		Now: func() time.Time { return s.now }, OpenClient: s.openClient,
+		WritePath: func(tenant string) string { return map[bool]string{false: "replicated", true: "kafka"}[tenant == "k"] },
+		Visible:   func(_ context.Context, text string) string { return text },
 		Home: Home{
 			Headline: func(context.Context) Headline {
 				return Headline{Verdict: "WARNING", Text: "<ingester-1> is down; writes and queries work"}
@@ -119,6 +127,21 @@ func newStage(t *testing.T) *stage {
 	}
 	s.open()
 	return s
+}
+
+// openClient returns a client that reads the ring pages, as in a process without gossip.
+func (s *stage) openClient(host client.Host) (*client.Client, error) {
+	pages := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/memberlist" {
+			http.NotFound(w, r)
+			return
+		}
+		s.http.ServeHTTP(w, r)
+	})
+	return client.New(client.Config{HTTP: []string{"http://tempod-0:0"}, Host: host, Now: s.cfg.Now, Product: "tempod",
+		HTTPClient: &http.Client{Transport: localapi.Transport{Handler: pages}}, AssumeReady: true,
+		HeartbeatTimeout: time.Minute, ReplicationFactor: 3, ZoneAware: new(true),
+		Dial: func(context.Context, string) (net.Conn, error) { return nil, errors.New("the stage has no network") }})
 }
 
 // open creates the handler for the current configuration.
@@ -139,6 +162,10 @@ func (s *stage) exec(w []string) string {
 		s.putPartition(parsePairs(w[1:]))
 	case "owner":
 		s.putOwner(w[1], parsePairs(w[2:]))
+	case "form":
+		return s.showForm(w[1])
+	case "press":
+		return s.press(parsePairs(w[1:]))
 	case "show":
 		return s.show(w[1])
 	case "wait":
@@ -152,8 +179,7 @@ func (s *stage) exec(w []string) string {
 		s.open()
 	case "downscaler":
 		s.cfg.Downscaler, s.cfg.DownscaleWithoutCredential = s.down, w[1] == "open"
-		s.down.part = partition.Partition{ID: 1, State: partition.Active, StateTimestamp: s.now.Unix()}
-		s.down.now = s.cfg.Now
+		s.down.store = s.store
 		s.open()
 	case "audit-broken":
 		s.cfg.AuditFile = filepath.Join(s.cfg.TokenFile, "below", "a", "file")
@@ -276,6 +302,20 @@ func (s *stage) show(key string) string {
 	return b.String()
 }
 
+func describeInstance(i ring.Instance) string {
+	return fmt.Sprintf("%s zone=%q heartbeat=%s tokens=%d", i.State, i.Zone, stamp(i.Timestamp), len(i.Tokens))
+}
+
+func describePartition(p partition.Partition) string {
+	s := fmt.Sprintf("%s since %s", p.State.ShortName(), stamp(p.StateTimestamp))
+	if p.StateChangeLocked {
+		s += ", locked since " + stamp(p.StateChangeLockedTimestamp)
+	}
+	return s
+}
+
+func stamp(seconds int64) string { return time.Unix(seconds, 0).UTC().Format(time.TimeOnly) }
+
 func (s *stage) showAudit() string {
 	raw, err := os.ReadFile(s.audit)
 	if err != nil {
@@ -351,27 +391,26 @@ func describe(rec *httptest.ResponseRecorder) string {
 	return out
 }
 
-// fakeDownscaler is a partition without a ring.
+// fakeDownscaler owns partition 1.
 type fakeDownscaler struct {
-	part     partition.Partition
+	store    *memkv.Store
 	prepared bool
-	now      func() time.Time
 }
 
-func (f *fakeDownscaler) Key() string                          { return "collectors/livestore-partitions" }
-func (f *fakeDownscaler) Current() (partition.Partition, bool) { return f.part, true }
-func (f *fakeDownscaler) DownscalePrepared() bool              { return f.prepared }
+func (f *fakeDownscaler) Key() string             { return "collectors/livestore-partitions" }
+func (f *fakeDownscaler) DownscalePrepared() bool { return f.prepared }
 
-func (f *fakeDownscaler) ChangeState(_ context.Context, to partition.State) error {
-	d := partition.NewDesc()
-	d.Partitions[f.part.ID] = f.part
-	_, err := partition.ChangeState(d, f.part.ID, to, f.now())
-	f.part = d.Partitions[f.part.ID]
-	return err
+func (f *fakeDownscaler) Current() (partition.Partition, bool) {
+	d, err := membership.PartitionRings(f.store).Get(context.Background(), f.Key())
+	if err != nil || d == nil {
+		return partition.Partition{}, false
+	}
+	p, ok := d.Partitions[1]
+	return p, ok
 }
 
 func (f *fakeDownscaler) PrepareDownscale(context.Context) error {
-	if f.part.State != partition.Inactive {
+	if p, _ := f.Current(); p.State != partition.Inactive {
 		return fmt.Errorf("prepare: %w", membership.ErrNotInactive)
 	}
 	f.prepared = true

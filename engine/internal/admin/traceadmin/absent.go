@@ -2,6 +2,8 @@ package traceadmin
 
 import (
 	"context"
+	"slices"
+	"strings"
 
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 	"github.com/ringctl/ringctl/internal/spans/traceapi"
@@ -39,10 +41,30 @@ func (a *API) lossesOfDisks() (losses []traceapi.Loss) {
 	for _, d := range a.missedDisks() {
 		losses = append(losses, lossOf(d.Name, &d.Holder, traceapi.LossAbsent))
 	}
-	for _, h := range a.Disks.Lost() {
+	return append(losses, a.givenUp()...)
+}
+
+// givenUp returns the spans that operators have given up. Some of them may be on other absent disks, which can still
+// return.
+func (a *API) givenUp() (losses []traceapi.Loss) {
+	lost, away := a.Disks.Lost(), a.Disks.Absent()
+	for _, d := range away {
+		isListed := slices.ContainsFunc(lost, func(h ringapi.Holder) bool { return h.Disk == d.Disk })
+		if d.State == ringapi.HolderForgotten && !isListed &&
+			ringapi.HolderQuorum(&d.Holder, ringapi.AbsentHolders(away)) != nil {
+			lost = append(lost, d.Holder)
+		}
+	}
+	for _, h := range lost {
 		losses = append(losses, lossOf(h.Instance, &h, traceapi.LossGivenUp))
 	}
 	return losses
+}
+
+// isGivenUp reports whether operators have given up a disk with a name, or of an instance with it.
+func (a *API) isGivenUp(name string) bool {
+	instance, _, _ := strings.Cut(name, "@")
+	return a.Disks != nil && slices.ContainsFunc(a.givenUp(), func(l traceapi.Loss) bool { return l.Instance == instance })
 }
 
 // giveUpDisks forgets the absent disks that have a name, or whose instance has it.

@@ -130,7 +130,8 @@ func (a *API) acceptLosses(r *http.Request, c caller) (any, error) {
 	}
 	ctx, id := r.Context(), r.PathValue("instance")
 	replicas := slices.DeleteFunc(a.Replicas.All(), func(r Replica) bool { return r.ID != id })
-	record := ringapi.Audit{Actor: c.actor, Remote: c.remote, Action: "accept-loss", Subject: id, Reason: req.Reason}
+	record := ringapi.Audit{Actor: c.actor, Remote: c.remote, Action: ringapi.ActionAcceptLoss, Subject: id,
+		Reason: req.Reason}
 	var list traceapi.LossList
 	err := a.Guard.Audit(ctx, record, func(rec *ringapi.Audit) error {
 		list = lossesOf(a.inspect(ctx, replicas, &peerpb.InspectRequest{AcceptLoss: true}))
@@ -150,6 +151,9 @@ func (a *API) acceptLosses(r *http.Request, c caller) (any, error) {
 			return nil
 		case len(list.Missing) > 0:
 			return unavailable(errors.New(list.Missing[0]))
+		case len(replicas) > 0 || a.isGivenUp(id): // a repetition succeeds, like that of any change
+			rec.After = "nothing was left to give up"
+			return nil
 		}
 		return &ringapi.Error{Code: ringapi.CodeNotFound, Message: fmt.Sprintf("no replica %q has lost spans", id),
 			Hint: "list the losses with: ringctl traces losses"}

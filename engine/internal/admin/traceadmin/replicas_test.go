@@ -92,11 +92,12 @@ func TestLosses(t *testing.T) {
 	}{
 		{"DELETE", "/a", "bad", "r", 403, "wrong token"},
 		{"DELETE", "/a", "good", " ", 400, "a reason is required"},
-		{"DELETE", "/b", "good", "r", 404, "has lost spans"},
+		{"DELETE", "/typo", "good", "r", 404, "has lost spans"},
 		{"DELETE", "/c", "good", "r", 503, "connection refused"},
 		{"GET", "", "", "", 200, loss + `}],"missing":["ingester c cannot be asked`},
 		{"DELETE", "/a", "good", "new disk", 200, loss},
 		{"GET", "", "", "", 200, `"losses":[]`},
+		{"DELETE", "/a", "good", "again", 200, `"losses":[]`},
 	} {
 		body := strings.NewReader(`{"reason":"` + step.reason + `"}`)
 		w := httptest.NewRecorder()
@@ -107,7 +108,8 @@ func TestLosses(t *testing.T) {
 			t.Errorf("%+v: got %d %s", step, w.Code, w.Body)
 		}
 	}
-	if want := []string{"ann: accept-loss a (new disk)"}; !slices.Equal(g.changes, want) {
+	want := []string{"ann: accept-loss a (new disk)", "ann: accept-loss a (again)"}
+	if !slices.Equal(g.changes, want) {
 		t.Errorf("recorded %q, want %q", g.changes, want)
 	}
 }

@@ -29,17 +29,23 @@ func (e *Engine) openPages(node *status.Node) (_ *ringadmin.Console, err error) 
 			return nil, err
 		}
 	}
-	ownClient := func() (*client.Client, error) { return node.OwnClient(e.routes, e.env) }
+	ownClient := func() (*client.Client, error) { return node.OwnClient(e.routes, e.env, nil) }
 	headlines := ringadmin.NewHeadlines(ownClient, e.log)
 	e.life.Add("headline", headlines.Run)
 	cfg := e.rings.Pages()
 	cfg.SpanLog, cfg.RecentSpans = describeKafka, e.replicas.RecentSpans
 	cfg.Outlooks = ringadmin.NewOutlookReader(ownClient)
+	cfg.OpenClient = func(host client.Host) (*client.Client, error) { return node.OwnClient(e.routes, e.env, host) }
+	cfg.WritePath = e.limits.WritePath
+	cfg.Visible = func(ctx context.Context, text string) string { return server.ViewerOf(ctx).Text(text) }
+	if node.Register != nil {
+		cfg.ForgetDisks = node.Register.Forget
+	}
 	cfg.MakeRoom = cmp.Or(e.storage.WALDisk, e.storage.BlocksDisk).Spend
 	cfg.Home = e.home()
 	cfg.Home.Headline = func(ctx context.Context) ringadmin.Headline {
 		h := headlines.Get(ctx)
-		h.Text = server.ViewerOf(ctx).Text(h.Text)
+		h.Text = cfg.Visible(ctx, h.Text)
 		return h
 	}
 	cfg.Home.FirstPage, err = e.openFirstPage()
@@ -56,6 +62,7 @@ func (e *Engine) openPages(node *status.Node) (_ *ringadmin.Console, err error) 
 	if err != nil {
 		return nil, err
 	}
+	node.Audit = console.Audit
 	e.serveConsole(console)
 	e.limits.Publish(e.routes, e.life.Metrics)
 	var further []status.Section

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/upkeep/retention"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
 // bucketTimeout bounds the wait for the claims in the bucket.
@@ -32,9 +33,10 @@ func (n Node) checkLivingCluster(ctx context.Context, started time.Time) error {
 	claims, _ := retention.ReadClaims(ctx, n.Bucket, time.Now().Add(-livingFor)) // writes must not need the bucket
 	for _, c := range claims {
 		if c.Instance != n.Instance && len(n.Rings.Cluster.Members()) < 2 {
-			return fmt.Errorf("the bucket belongs to a running cluster, with the backend worker %q, and this new node has "+
-				"reached none of its nodes; correct memberlist.join_members, or give this node a bucket of its own. If that "+
-				"cluster has ended, this node serves at %s", c.Instance, c.Renewed.Add(livingFor).UTC().Format(time.RFC3339))
+			return ringapi.StrayError{Err: fmt.Errorf("the bucket belongs to a running cluster, with the backend worker %q, "+
+				"and this new node has reached none of its nodes; correct memberlist.join_members, or give this node a bucket "+
+				"of its own. If that cluster has ended, this node serves at %s",
+				c.Instance, c.Renewed.Add(livingFor).UTC().Format(time.RFC3339))}
 		}
 	}
 	return nil

@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/bucket"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
@@ -215,10 +216,10 @@ func isRefusal(err error) bool { return err != nil && !errors.Is(err, errUndecid
 // yield leaves the bucket to another installation.
 func (o *Occupancy) yield(ctx context.Context, stranger string) {
 	o.since.Store(0)
-	refusal := fmt.Errorf("another installation uses this bucket (its process %q is running); stop that installation, "+
-		"or give this one a bucket of its own in storage.trace. If both are meant to be one cluster, "+
-		"correct memberlist.join_members", stranger)
-	before := o.decide(refusal)
+	refusal := fmt.Errorf("another installation uses this bucket: it belongs to a running cluster with the process %q; "+
+		"stop that installation, or give this one a bucket of its own in storage.trace. If both are meant to be one "+
+		"cluster, correct memberlist.join_members", stranger)
+	before := o.decide(ringapi.StrayError{Err: refusal})
 	if !isRefusal(before) {
 		o.cfg.Log.Error("this process takes no spans for now", "err", refusal)
 	}

@@ -1,43 +1,66 @@
 package status
 
 import (
+	"context"
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/ringctl/ringctl/engine/internal/app/server"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
-// AcceptLoss ends the marking of results that may lack lost spans.
+// AcceptLoss ends the marking of results that may lack lost spans. With ?absent=NAME it gives up an absent replica,
+// which is the way out for a cluster that has neither gossip nor an admin token.
 func (p *Node) AcceptLoss(w http.ResponseWriter, req *http.Request) {
+	rec := ringapi.Audit{Actor: "admin listener", Remote: req.RemoteAddr, Subject: p.Config.Instance.ID,
+		Reason: req.URL.Query().Get("reason")}
+	word, lost, accept := "accepted:", p.Replicas.LostSpans(), p.Replicas.AcceptLoss
 	if name := req.URL.Query().Get("absent"); name != "" {
-		p.giveUp(w, req, name)
-		return
+		absent := slices.DeleteFunc(p.AbsentReplicas(), func(a ringapi.Absence) bool { return a.InRing || a.Name != name })
+		if len(absent) == 0 {
+			http.Error(w, "no absent replica has this name; see: ringctl status", http.StatusNotFound)
+			return
+		}
+		rec.Subject, word, lost = name, "forgotten:", ringapi.DescribeAbsences(absent)
+		accept = func() error { return p.Register.Forget(req.Context(), ringapi.GiveUp(absent)) }
 	}
-	lost := p.Replicas.LostSpans()
 	if lost == "" {
 		http.Error(w, "this process has lost no spans", http.StatusNotFound)
 		return
 	}
-	if err := p.Replicas.AcceptLoss(); err != nil {
+	if err := p.giveUp(req.Context(), rec, lost, accept); err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
 		return
 	}
-	p.Process.Log.Warn("an operator has accepted a loss", "loss", lost)
-	fmt.Fprintln(server.TextResponse(w), "accepted:", lost)
+	fmt.Fprintln(server.TextResponse(w), word, lost)
 }
 
-// giveUp forgets an absent replica. It is the way out for a cluster that has neither gossip nor an admin token.
-func (p *Node) giveUp(w http.ResponseWriter, req *http.Request, name string) {
-	absent := slices.DeleteFunc(p.AbsentReplicas(), func(a ringapi.Absence) bool { return a.InRing || a.Name != name })
-	if len(absent) == 0 {
-		http.Error(w, "no absent replica has this name; see: ringctl status", http.StatusNotFound)
-		return
+// giveUp gives up the spans that lost describes, and writes the line of the audit log.
+func (p *Node) giveUp(ctx context.Context, rec ringapi.Audit, lost string, accept func() error) error {
+	rec.Action, rec.After = ringapi.ActionAcceptLoss, "given up: "+lost
+	return p.Audit(ctx, rec, func(*ringapi.Audit) error { return accept() })
+}
+
+// forgetDisks serves the call of ringctl forget. Its error says that the call had no effect.
+func (p *Node) forgetDisks(req *ringapi.NodeRequest) error {
+	ctx, cancel := context.WithTimeout(context.Background(), callTimeout)
+	defer cancel()
+	forget := func() error {
+		if err := p.Register.Forget(ctx, *req.Forget); err != nil {
+			p.Process.Log.Warn("the bucket will learn later that disks were forgotten", "err", err)
+		}
+		return nil
 	}
-	if err := p.Register.Forget(req.Context(), ringapi.GiveUp(absent)); err != nil {
-		http.Error(w, err.Error(), http.StatusInternalServerError)
-		return
+	if req.Act == nil {
+		return forget()
 	}
-	fmt.Fprintln(server.TextResponse(w), "forgotten:", ringapi.DescribeAbsences(absent))
+	named := slices.DeleteFunc(p.AbsentReplicas(), func(a ringapi.Absence) bool {
+		_, isNamed := req.Forget.Versions[a.Disk]
+		return !isNamed
+	})
+	rec := ringapi.Audit{Actor: "ringctl:" + req.Act.Actor, Reason: req.Act.Reason,
+		Subject: strings.Join(ringapi.AbsentNames(named), ", ")}
+	return p.giveUp(ctx, rec, ringapi.DescribeAbsences(named), forget)
 }

@@ -4,6 +4,7 @@ package status
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"net"
 	"net/http"
 	"slices"
@@ -43,6 +44,8 @@ type Node struct {
 	Uploads  *shutdown.UploadLog // of the ingester
 	Checks   *witness.Checks
 	Risks    *risks.Watcher
+	// Audit makes a change and writes it to the audit log.
+	Audit func(context.Context, ringapi.Audit, func(*ringapi.Audit) error) error
 
 	// Each of these is nil if the process does not have it.
 	Register      *register.Register
@@ -81,11 +84,9 @@ func (p *Node) Serve(routes *server.Router) {
 			}
 		}
 		if req.Forget != nil && p.Register != nil {
-			ctx, cancel := context.WithTimeout(context.Background(), callTimeout)
-			defer cancel()
-			if err := p.Register.Forget(ctx, *req.Forget); err != nil {
-				p.Process.Log.Warn("the bucket will learn later that disks were forgotten", "err", err)
-			}
+			err = errors.Join(err, p.forgetDisks(&req))
+		} else if req.Act != nil {
+			err = errors.New("this process keeps no records of disks")
 		}
 		n := p.describeNode(settings, granted)
 		n.Pass = p.Ports.Pass
@@ -117,6 +118,9 @@ func (p *Node) describeNode(settings string, leases []ringapi.Lease) ringapi.Nod
 	}
 	if err := p.Process.Ready.Err(); err != nil {
 		n.NotReady = err.Error()
+		if stray, ok := errors.AsType[ringapi.StrayError](err); ok {
+			n.Stray = stray.Error()
+		}
 	}
 	n.Progress = p.Risks.Progress()
 	if p.Receiver != nil {

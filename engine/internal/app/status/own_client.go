@@ -11,10 +11,10 @@ import (
 )
 
 // OwnClient returns a client that starts at this process, as ringctl would. It reads the pages of this process from
-// routes.
-func (p *Node) OwnClient(routes http.Handler, env virtual.Environment) (*client.Client, error) {
+// routes. host is nil for a client that changes nothing.
+func (p *Node) OwnClient(routes http.Handler, env virtual.Environment, host client.Host) (*client.Client, error) {
 	cfg := client.Config{Label: p.Config.Memberlist.ClusterLabel, TLS: p.Ports.TLS.Dialing(),
-		HTTPPort: p.Ports.HTTP.Addr().(*net.TCPAddr).Port, Dial: virtual.Dialer(env)}
+		HTTPPort: p.Ports.HTTP.Addr().(*net.TCPAddr).Port, Dial: virtual.Dialer(env), Host: host}
 	others := &http.Transport{TLSClientConfig: cfg.TLS, DisableKeepAlives: true}
 	if cfg.Dial != nil {
 		others.DialContext = func(ctx context.Context, _, addr string) (net.Conn, error) { return cfg.Dial(ctx, addr) }
@@ -23,8 +23,8 @@ func (p *Node) OwnClient(routes http.Handler, env virtual.Environment) (*client.
 	if p.Rings.Cluster != nil {
 		cfg.Seeds = []string{p.Rings.Cluster.Addr()}
 	} else {
-		host, _, _ := net.SplitHostPort(p.Rings.Addr) // it was joined from host and port
-		cfg.HTTP = []string{"http://" + net.JoinHostPort(host, ownPort)}
+		own, _, _ := net.SplitHostPort(p.Rings.Addr) // it was joined from host and port
+		cfg.HTTP = []string{"http://" + net.JoinHostPort(own, ownPort)}
 	}
 	return client.New(cfg)
 }

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"strings"
 	"time"
 
 	"google.golang.org/grpc/codes"
@@ -33,7 +32,7 @@ func errNoQuerier() error {
 
 // errUnreadable returns the error for a response that lacks everything.
 func errUnreadable(missing []string) error {
-	return status.Error(codes.Unavailable, "could not be queried: "+strings.Join(missing, "; "))
+	return status.Error(codes.Unavailable, "could not be queried: "+briefMissing(missing))
 }
 
 // codeOf returns the gRPC code of an error.

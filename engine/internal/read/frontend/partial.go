@@ -48,7 +48,22 @@ func (s *session) checkComplete(r *result) error {
 	}
 	return status.Errorf(code,
 		"the result would be partial; %s, or accept a partial result with %s=true or the override "+
-			"read.allow_partial_results. Missing: %s", advice, partialParam, joinMissing(missing))
+			"read.allow_partial_results. Missing: %s", advice, partialParam, briefMissing(missing))
+}
+
+// briefLength is the length up to which an error names further gaps. A partial result names all.
+const briefLength = 300
+
+// briefMissing names the first gaps, and counts the others.
+func briefMissing(missing []string) string {
+	n := min(len(missing), 1)
+	for n < len(missing) && len(strings.Join(missing[:n+1], "; ")) <= briefLength {
+		n++
+	}
+	if n == len(missing) {
+		return joinMissing(missing)
+	}
+	return joinMissing(missing[:n]) + "; and " + strconv.Itoa(len(missing)-n) + " more"
 }
 
 // maxMissing bounds the text that names missing data in a header or an error.

@@ -325,7 +325,7 @@ config.StorageConfig.Trace.WAL:
 config.StorageConfig.Trace:
   blocklist_poll: Time between two reads of the block list, at most a minute.
 gossip.Config:
-  node_name: The name of this node in the gossip cluster.
+  node_name: The name of this node in the gossip cluster. By default it is instance.id.
   randomize_node_name: Add a random suffix to the name.
   stream_timeout: Timeout of exchanging the whole state with a node.
   retransmit_factor: A change is sent this many times log10 of the cluster size, or more where it would not reach every node.

@@ -27,30 +27,31 @@ try {
     await page.close();
   }
 
-  const page = await browser.newPage({ javaScriptEnabled: false });
-  const forget = async (secret) => {
-    await page.goto(base + '/ingester/ring');
-    const row = page.locator('tr', { hasText: 'ingester-zone-b-1' }).first();
-    await row.locator('summary').click();
-    await row.locator('input[name=reason]').fill('the machine burned down');
-    await row.locator('input[name=token]').fill(secret);
-    await row.locator('button.danger').click();
+  const page = await browser.newPage({ javaScriptEnabled: false, viewport: { width: 1280, height: 800 } });
+  const shows = async (text) => (await page.locator('main').innerText()).includes(text);
+  const submit = async (secret) => {
+    await page.getByLabel('Reason').fill('the machine burned down');
+    await page.getByLabel('Admin token').fill(secret);
+    for (const force of await page.getByLabel('Force').all()) await force.check();
+    await page.locator('form button').click();
   };
-  await forget('this is not the token');
-  check('a wrong token is refused in words', (await page.content()).includes('wrong token'));
-  await forget(token);
-  check('after Forget the page of the ring is back', new URL(page.url()).pathname === '/ingester/ring');
-  await page.goto(base + '/ingester/ring');
-  check('and the member is gone from it', !(await page.content()).includes('ingester-zone-b-1'));
+  for (const path of ['/partition-ring', '/ingester/ring']) {
+    await page.goto(base + path);
+    const boxes = await Promise.all((await page.locator('td a').all()).map(link => link.boundingBox()));
+    check(`${path} has its controls in sight`, boxes.length > 0 && boxes.every(box => box && box.x + box.width < 1280));
+  }
+  await page.locator('tr', { hasText: 'ingester-zone-b-1' }).getByText('Forget…').click();
+  check('the form shows the checks before its button', await shows('older than the timeout'));
+  await submit('this is not the token');
+  check('a wrong token is refused in words', await shows('wrong token'));
+  await submit(token);
+  check('the result is shown', await shows('Done. 1 of 1 nodes'));
+  await page.getByText('Back to the ring').click();
+  check('and the member is gone from the ring', !(await shows('ingester-zone-b-1')));
 
   await page.goto(base + '/partition-ring');
-  const form = page.locator('form', { has: page.locator('button', { hasText: 'Change partition 0' }) });
-  await form.evaluate(f => { const d = f.closest('details'); if (d) d.open = true; });
-  await form.locator('select[name=partition_state]').selectOption('PartitionInactive');
-  await form.locator('input[name=reason]').fill('scale down');
-  await form.locator('input[name=token]').fill(token);
-  await form.locator('button').click();
-  await page.goto(base + '/partition-ring');
+  await page.getByText('Deactivate…').first().click();
+  await submit(token);
   const parts = await (await page.request.get(base + '/partition-ring?format=json')).json();
   check('partition 0 is INACTIVE', parts.partitions.find(p => p.id === 0).state === 3);
 
