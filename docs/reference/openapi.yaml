@@ -2346,6 +2346,8 @@ components:
     ForgetRequest:
       additionalProperties: false
       properties:
+        everywhere:
+          type: boolean
         force:
           type: boolean
         ifHeartbeat:
@@ -2816,6 +2818,8 @@ components:
             - array
         settings:
           type: string
+        stray:
+          type: string
         traffic:
           additionalProperties: false
           properties:
@@ -3020,6 +3024,8 @@ components:
                 maximum: 2.147483647e+09
                 minimum: -2.147483648e+09
                 type: integer
+              locked_since:
+                type: string
               num_tokens:
                 type: integer
               owner_ids:
@@ -3028,6 +3034,10 @@ components:
                 type:
                   - "null"
                   - array
+              owners_since:
+                additionalProperties:
+                  type: string
+                type: object
               ownership_percent:
                 type: number
               state:
@@ -3077,6 +3087,8 @@ components:
     PartitionRemoveRequest:
       additionalProperties: false
       properties:
+        force:
+          type: boolean
         reason:
           type: string
       required:
@@ -3085,6 +3097,8 @@ components:
     PartitionRequest:
       additionalProperties: false
       properties:
+        force:
+          type: boolean
         ifState:
           type: string
         lock:
