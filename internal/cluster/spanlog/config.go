@@ -2,6 +2,7 @@ package spanlog
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"net"
@@ -60,6 +61,11 @@ type Config struct {
 	TLSSkipVerify   bool   `yaml:"tls_insecure_skip_verify"` // accept any certificate of a broker
 	TLSMinVersion   string `yaml:"tls_min_version"`          // VersionTLS12 (default) or VersionTLS13
 	TLSCipherSuites string `yaml:"tls_cipher_suites"`        // comma-separated names; empty: those of Go
+
+	// Network replaces the real network and TLS in tests.
+	Network interface {
+		Dial(ctx context.Context, addr string) (net.Conn, error)
+	} `yaml:"-"`
 
 	// ConsumerGroupPrefix begins the names of this cluster's consumer groups. Empty: tempod.TOPIC.
 	ConsumerGroupPrefix string `yaml:"consumer_group_prefix"`
@@ -164,6 +170,13 @@ func (c *Config) ClientOptions() ([]kgo.Opt, error) {
 	}
 	if secure != nil {
 		options = append(options, kgo.Dialer(secure.Dialer(&net.Dialer{Timeout: c.DialTimeout})))
+	}
+	if c.Network != nil {
+		options = append(options, kgo.Dialer(func(ctx context.Context, _, addr string) (net.Conn, error) {
+			ctx, cancel := context.WithTimeout(ctx, c.DialTimeout)
+			defer cancel()
+			return c.Network.Dial(ctx, addr)
+		}))
 	}
 	return options, nil
 }

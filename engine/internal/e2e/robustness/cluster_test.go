@@ -62,6 +62,10 @@ func (l *layout) nodes() (nodes []*node, initial int) {
 			add(node{name: name, target: "distributor,querier,query-frontend,backend-worker", front: true})
 		}
 	}
+	if l.kafka {
+		add(node{name: "builder-0", target: "block-builder"})
+		add(node{name: "builder-1", target: "block-builder"})
+	}
 	initial = len(nodes) + l.replicas
 	if l.shape == shapePartitions {
 		for i := range l.replicas {
@@ -101,6 +105,9 @@ func (l *layout) waits() waits {
 // listed is the longest time that queriers may take to find an uploaded block.
 func (w waits) listed() time.Duration { return 12 * w.poll }
 
+// section is the time range of a block on the Kafka write path. It is the default.
+func (waits) section() time.Duration { return 30 * time.Second }
+
 // recent is the time for which a block counts as recent.
 func (w waits) recent() time.Duration { return w.keepLocal + 2*w.cut }
 
@@ -130,6 +137,7 @@ ingester:
 querier: {ring: *ring}
 query_frontend: {metrics_max_duration: 48h}
 metrics_generator: {ring: *ring}
+ingest: {kafka: $kafka}
 live_store: {ring: *ring, max_block_duration: $cut, complete_block_timeout: $keepLocal}
 backend_worker:
   ring: *ring
@@ -147,6 +155,11 @@ func (w *world) configuration(n *node) string {
 	if l.shape == shapePartitions {
 		path = "partitions"
 	}
+	kafka := "{}"
+	if l.kafka {
+		path, kafka = "kafka", fmt.Sprintf("{address: %q, topic: %s, auto_create_topic_default_partitions: %d, "+
+			"section_duration: %s}", brokerAddress, topicName, partitions, waits.section())
+	}
 	if l.autoForget {
 		forgetAfter = 2
 	}
@@ -157,6 +170,7 @@ func (w *world) configuration(n *node) string {
 	for name, value := range map[string]any{
 		"target": n.target, "name": n.name, "zone": n.zone, "ip": n.ip, "seeds": strings.Join(seeds, ", "),
 		"token": w.tokenFile, "path": path, "unregister": l.unregister, "factor": max(w.factor, 1), "aware": l.zones > 0,
+		"kafka":  kafka,
 		"forget": forgetAfter, "retention": retention, "cut": waits.cut, "poll": waits.poll,
 		"keepLocal": waits.keepLocal, "keepMerged": waits.keepMerged, "settle": waits.settle, "heartbeat": waits.heartbeat,
 	} {

@@ -38,6 +38,7 @@ var storageTheme = []func(*generator){
 func generate(seed uint64) history {
 	g := &generator{Rand: rand.New(rand.NewPCG(seed, 0))}
 	g.chooseLayout()
+	g.layout.kafka = g.layout.shape == shapePartitions && seed%2 == 0
 	g.nodes, g.initial = g.layout.nodes()
 	var moves []func(*generator)
 	for _, i := range g.Perm(len(themes))[:1+g.IntN(3)] {
@@ -45,6 +46,9 @@ func generate(seed uint64) history {
 	}
 	if g.layout.replicas == 1 { // little else can happen to one node
 		moves = slices.Concat(moves[:2], storageTheme, storageTheme)
+	}
+	if g.layout.kafka {
+		moves = append(moves, kafkaTheme...)
 	}
 	g.sendSpans()
 	for range 4 + g.IntN(8) {

@@ -94,7 +94,7 @@ func (w *world) judgeHeadline(n *node, key series, kind int, failure error) (rep
 // serve them. It reports whether it should be called again after headlineDelay.
 func (w *world) judgeAlarm() (repeat bool) {
 	x, entrances := w.watch, w.entrances()
-	if x.isCalm || !w.isWhole() || w.stores["traces"].condition != bucketUp {
+	if x.isCalm || !w.isWhole() || w.stores["traces"].condition != bucketUp || !w.kafka.works() {
 		return false
 	}
 	readAt, h := time.Now(), w.readHeadline()

@@ -48,6 +48,7 @@ type layout struct {
 	autoForget bool
 	oneSeed    bool // only the first node is in join_members
 	shortWaits bool // blocks are cut, merged and settled in minutes
+	kafka      bool // spans reach the live-stores through Kafka, and two block-builders write the blocks
 	traffic    bool // users keep sending spans between the steps
 }
 
@@ -58,7 +59,7 @@ func (l *layout) numbers() map[string]*int {
 func (l *layout) switches() map[string]*bool {
 	return map[string]*bool{
 		"unregister": &l.unregister, "auto-forget": &l.autoForget, "one-seed": &l.oneSeed,
-		"short-waits": &l.shortWaits, "traffic": &l.traffic,
+		"short-waits": &l.shortWaits, "traffic": &l.traffic, "kafka": &l.kafka,
 	}
 }
 

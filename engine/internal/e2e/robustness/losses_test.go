@@ -58,15 +58,21 @@ func recordsOf(name string, views []*model.Snapshot) (all []ringapi.Holder) {
 // loseSpansOf lets results lack the spans in the times of some records, unless queries find them in the bucket.
 func (w *world) loseSpansOf(records []ringapi.Holder) {
 	lost(slices.DeleteFunc(slices.Clone(w.model.spans), func(s *span) bool {
-		isListed := !s.uploadedAt.IsZero() && time.Since(s.uploadedAt) > w.layout.waits().listed()
-		return isListed || !slices.ContainsFunc(records, func(h ringapi.Holder) bool {
+		return w.isListed(s) || !slices.ContainsFunc(records, func(h ringapi.Holder) bool {
 			return ringapi.HolderOverlaps(&h, s.start, s.start)
 		})
 	}))
 }
 
-// giveUp follows the advice for absent replicas after disks were lost beyond the margin.
+// isListed reports whether all queriers know a block with a span.
+func (w *world) isListed(s *span) bool {
+	return !s.uploadedAt.IsZero() && time.Since(s.uploadedAt) > w.layout.waits().listed()
+}
+
+// giveUp follows the advice for absent replicas after disks were lost beyond the margin, and for records that
+// Kafka has lost.
 func (w *world) giveUp(step) {
+	w.acceptKafkaLosses()
 	if !w.promises.needsOperator || !w.isWhole() || w.stores["traces"].condition != bucketUp {
 		return
 	}

@@ -44,6 +44,7 @@ func (w *world) launch(n *node) {
 	w.network.change(func() { delete(w.network.dark, n.ip) })
 
 	p := &process{host: &host{network: w.network, ip: n.ip}, ended: make(chan struct{})}
+	cfg.Ingest.Kafka.Network = p.host
 	ctx, terminate := context.WithCancel(virtual.WithEnvironment(w.ctx, environment{p.host, w.stores}))
 	p.terminate = terminate
 	n.process, n.factor, n.backAt = p, w.factor, time.Now()

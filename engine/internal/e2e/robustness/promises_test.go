@@ -78,7 +78,9 @@ func (w *world) reassess() {
 	p.wiped = slices.DeleteFunc(p.wiped, func(n *node) bool { return !n.replica || !mayLag(n) })
 	isThin := beyond || w.exceedsMargin(mayLag) || time.Since(p.abandonedAt) < recoveryTime
 	p.needsOperator = p.needsOperator || (len(p.wiped) > 0 && isThin)
-	suspended := [2]bool{writes: beyond, queries: beyond || p.needsOperator || w.stores["traces"].condition != bucketUp}
+	beyond = beyond || !w.kafka.works()
+	hasLoss := p.needsOperator || (w.kafka != nil && w.kafka.mayHaveLost)
+	suspended := [2]bool{writes: beyond, queries: beyond || hasLoss || w.stores["traces"].condition != bucketUp}
 	recovery := [2]time.Duration{writes: recoveryTime, queries: w.recoveryOfQueries()}
 	for kind := range suspended {
 		if p.suspended[kind] && !suspended[kind] {
@@ -91,7 +93,7 @@ func (w *world) reassess() {
 		p.excuse(recovery[writes], writes)
 		p.excuse(recovery[queries], queries)
 	}
-	switch isSound := w.isWhole() && w.stores["traces"].condition == bucketUp; {
+	switch isSound := w.isWhole() && w.stores["traces"].condition == bucketUp && w.kafka.works(); {
 	case isSound:
 		p.outageSince = time.Time{}
 	case p.outageSince.IsZero():

@@ -23,11 +23,15 @@ var stepKinds = map[string]func(*world, step){
 
 	"delay-gossip": (*world).delayGossip, // TIME NODE…: gossip for the nodes waits, but all other calls arrive
 
+	"kafka":         (*world).setKafka,     // down|up
+	"topic":         (*world).harmTopic,    // delete|replace|truncate|compact [OPTION]: see there
+	"reset-offsets": (*world).resetOffsets, // earliest|latest|delete
+
 	"restart":    (*world).restart,      // NODE…: restarts each node in turn, when can-stop allows that
 	"replace":    (*world).replace,      // NODE…: the same onto empty disks, if each span has three copies
 	"drain":      (*world).drain,        // NODE: drains an ingester, and removes it with its disk
 	"forget":     (*world).forget,       // NODE: removes a node that is not running from all rings
-	"give-up":    (*world).giveUp,       // forgets the absent replicas that the doctor names, if all members run
+	"give-up":    (*world).giveUp,       // accepts the losses that tempod names, if all members run
 	"factor":     (*world).setFactor,    // N: changes the replication factor as the manual says
 	"deactivate": (*world).deactivate,   // PARTITION
 	"activate":   (*world).activate,     // PARTITION
@@ -157,6 +161,7 @@ func (w *world) setBucket(s step) {
 func (w *world) recover(step) {
 	w.split(step{"split"})
 	w.setBucket(step{"bucket", bucketUp})
+	w.setKafka(step{"kafka", "up"})
 	members := w.nodesWhere((*node).isMember)
 	for _, n := range members {
 		if n.condition != running {

@@ -38,6 +38,7 @@ type world struct {
 	network     *network
 	outside     *host // of users and operators, which reach both sides of a split
 	stores      map[string]*store
+	kafka       *broker // nil without the Kafka write path
 	root        string
 	tokenFile   string
 	directories int
@@ -131,6 +132,10 @@ func (w *world) open() {
 	w.must(os.WriteFile(w.tokenFile, []byte(adminToken), 0o600))
 	w.model = spanModel{poll: w.layout.waits().poll}
 
+	if w.layout.kafka {
+		w.startBroker()
+	}
+
 	var initial int
 	w.nodes, initial = w.layout.nodes()
 	w.clocks.compare()
@@ -165,6 +170,7 @@ func (w *world) close(end context.CancelFunc) {
 	end()
 	w.blocking(func() {
 		w.goroutines.Wait()
+		w.kafka.close()
 		_ = clock.Sleep(context.Background(), 5*time.Minute) // for the timers of memberlist and of idle connections
 	})
 }
