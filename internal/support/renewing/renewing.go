@@ -61,7 +61,7 @@ func (c *Credentials[T]) Get(ctx context.Context) (T, error) {
 	starts := c.fetching == nil && !time.Now().Before(c.next)
 	if starts {
 		c.fetching = make(chan struct{})
-		go c.renew() //nolint:contextcheck // all callers share it, and it ends with fetchTimeout
+		go c.renew() // all callers share it, and it ends with fetchTimeout
 	}
 	if starts || (c.fetching != nil && !c.isValid()) {
 		c.await(ctx)
