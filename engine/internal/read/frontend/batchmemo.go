@@ -30,7 +30,7 @@ type batchMemo struct {
 	swept   time.Time
 }
 
-// checkedBatch is what is known of a batch.
+// checkedBatch holds the result of the lookups of a batch.
 type checkedBatch struct {
 	checkedBlocks
 	key  uint64
@@ -38,7 +38,7 @@ type checkedBatch struct {
 	at   time.Time  // of the last lookup
 }
 
-// checkedBlocks is what batches have in common that need the same lookup.
+// checkedBlocks identifies the batches that need the same lookup.
 type checkedBlocks struct {
 	blocks  *blockSet
 	inBlock bool
