@@ -53,12 +53,19 @@ func (a *auditState) builtUntil(l *ledger) time.Time {
 	return a.built
 }
 
+// backlogAge returns for how long this process has seen records wait for their blocks.
+func (a *auditState) backlogAge() time.Duration {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return time.Since(a.endsAt)
+}
+
 // observe takes the status that was read at a time. It returns for how long the topic has been without work.
 func (a *auditState) observe(l *ledger, all map[int32]PartitionStatus, isWhole bool, at time.Time) time.Duration {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.ledger != l {
-		a.ledger, a.built, a.ends, a.busyAt = l, time.Time{}, nil, at
+		a.ledger, a.built, a.ends, a.endsAt, a.busyAt = l, time.Time{}, nil, at, at
 	}
 	hasReached, isBuilt, ends := isWhole, isWhole, map[int32]int64{}
 	for id, s := range all {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/ringctl/ringctl/internal/testing/await"
 	"github.com/ringctl/ringctl/internal/testing/logbucket"
@@ -349,8 +350,31 @@ func TestSettingsOfTheTopic(t *testing.T) {
 			deleteRecords(t, p, 0, 1)
 		}
 		must(t, p.Audit(t.Context()))
+		if got := fmt.Sprint(p.Risks()); strings.Contains(got, "about to delete") {
+			t.Errorf("got the risks %s, want none of a backlog that is new", got)
+		}
+		p.audit.endsAt = time.Now().Add(-time.Hour)
+		must(t, p.Audit(t.Context()))
 		if got := fmt.Sprint(p.Risks()); !strings.Contains(got, want) {
 			t.Errorf("got the risks %s, want %q", got, want)
+		}
+	}
+}
+
+func TestABacklogOfHalfTheRetentionIsARisk(t *testing.T) {
+	for age, want := range map[time.Duration]bool{20 * time.Minute: false, 40 * time.Minute: true} {
+		c := newCluster(t)
+		tool, hour := c.tool(), map[string]*string{"retention.ms": new("3600000")}
+		_, err := tool.admin.CreateTopic(t.Context(), 1, 2, hour, c.cfg.Topic)
+		must(t, err)
+		record := &kgo.Record{Topic: c.cfg.Topic, Timestamp: time.Now().Add(-age)}
+		must(t, tool.kafka.ProduceSync(t.Context(), record).FirstErr())
+		p := c.start()
+		must(t, p.Audit(t.Context()))
+		p.audit.endsAt = record.Timestamp
+		must(t, p.Audit(t.Context()))
+		if got := fmt.Sprint(p.Risks()); strings.Contains(got, "about to delete") != want {
+			t.Errorf("a backlog of %s: got the risks %s", age, got)
 		}
 	}
 }

@@ -134,6 +134,9 @@ func (c *Client) retentionRisk(ctx context.Context, all map[int32]PartitionStatu
 		return fmt.Sprintf("the Kafka topic %s keeps records for only %s; raise its retention.ms", c.cfg.Topic,
 			humanize.Duration(retention))
 	}
+	if c.audit.backlogAge() < c.cfg.SectionDuration+time.Minute { // spares the brokers the search by time
+		return ""
+	}
 	youngHalf := sync.OnceValue(func() kadm.ListedOffsets {
 		found, _ := c.admin.ListOffsetsAfterMilli(ctx, time.Now().Add(-retention/2).UnixMilli(), c.cfg.Topic)
 		return found // the next audit asks again
