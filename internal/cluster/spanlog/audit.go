@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// auditState is what the audits of this process have seen of one topic.
+// auditState holds the results of this process's audits of one topic.
 type auditState struct {
 	mu     sync.Mutex
 	ledger *ledger
@@ -27,7 +27,7 @@ type auditState struct {
 	syncedAt, refreshedAt time.Time
 }
 
-// topicUse says what an audit wants the bucket to say about the topic.
+// topicUse selects whether an audit opens or closes the topic.
 type topicUse int
 
 const (

@@ -71,7 +71,7 @@ type Config struct {
 	ConsumerGroupPrefix string `yaml:"consumer_group_prefix"`
 	// ConsumerGroup is the whole name of the group of the metrics-generators. Empty: the prefix and metrics-generator.
 	ConsumerGroup string `yaml:"consumer_group"`
-	// ForeignTopic says what to do if the topic belongs to Tempo or to another cluster: refuse, share or take_over.
+	// ForeignTopic applies if the topic belongs to Tempo or to another cluster: refuse, share or take_over.
 	ForeignTopic string `yaml:"foreign_topic"`
 	// AbandonTopic names a topic that this cluster has used before. Its spans that are in no block are marked as lost.
 	AbandonTopic string `yaml:"abandon_topic"`

@@ -29,7 +29,7 @@ type ledger struct {
 	parts      map[int32]*ledgerEntry
 }
 
-// ledgerEntry is what this process knows of one partition.
+// ledgerEntry holds the state of one partition in this process.
 type ledgerEntry struct {
 	known   Progress  // the latest that was seen anywhere; empty for none
 	readAt  time.Time // when the bucket was last read

@@ -19,7 +19,7 @@ type unbuilt struct {
 	fate     fate
 }
 
-// fate says who brings the records of a block into the bucket.
+// fate selects the component that brings the records of a block into the bucket.
 type fate int
 
 const (
