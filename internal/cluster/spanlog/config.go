@@ -67,7 +67,8 @@ type Config struct {
 		Dial(ctx context.Context, addr string) (net.Conn, error)
 	} `yaml:"-"`
 
-	// ConsumerGroupPrefix begins the names of this cluster's consumer groups. Empty: tempod.TOPIC.
+	// ConsumerGroupPrefix begins the names of this cluster's consumer groups. Empty: the word tempod and the topic, each
+	// followed by a dot.
 	ConsumerGroupPrefix string `yaml:"consumer_group_prefix"`
 	// ConsumerGroup is the whole name of the group of the metrics-generators. Empty: the prefix and metrics-generator.
 	ConsumerGroup string `yaml:"consumer_group"`
