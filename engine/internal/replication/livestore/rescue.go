@@ -160,7 +160,7 @@ func (f *Follower) rescue(ctx context.Context) error {
 	if len(fates) == 0 {
 		return nil
 	}
-	sealed, err := f.store.SealCuts()
+	sealed, err := f.store.SealCuts() //nolint:contextcheck // sealing writes local files, and is never interrupted
 	upload := func(dir string, m *block.Meta) error { return f.cfg.Upload(ctx, m.Tenant, dir, m) }
 	for _, m := range sealed {
 		var failed error
