@@ -23,6 +23,8 @@ const (
 	// an earlier one than longestWindow would show failures that are over.
 	shortestWindow = time.Second
 	longestWindow  = 10 * time.Second
+	// hangingReadings outlast the ten seconds for which Tempo holds a write while Kafka is down.
+	hangingReadings = 12
 )
 
 // sample is one reading of the counters of a process.
@@ -46,9 +48,10 @@ type sample struct {
 type count struct {
 	total  float64
 	failed map[string]float64
-	// succeeded is valid if countsSuccess is true; see [product.Counters].Succeeded.
-	succeeded     float64
-	countsSuccess bool
+	// succeeded and underWay are valid if countsSuccess is true; see [product.Counters].Succeeded. What is under way is
+	// not part of total, because a write that hangs would otherwise look like one that has succeeded.
+	succeeded, underWay float64
+	countsSuccess       bool
 }
 
 // readTraffic reads from the metrics of distributors and query-frontends whether their requests succeed. tempod has
@@ -100,6 +103,7 @@ func (r *round) measure(ctx context.Context, p *model.Process, before sample, un
 		}
 		before, now = now, r.read(ctx, p)
 		now.follow(&before)
+		now = r.awaitOutcome(ctx, p, &before, now)
 	}
 	if first && r.prober.AwaitRefusals {
 		now = r.awaitSteady(ctx, p, now)
@@ -113,6 +117,19 @@ func (r *round) measure(ctx context.Context, p *model.Process, before sample, un
 			o.Instance = instance
 			now.traffic.Calls = append(now.traffic.Calls, o)
 		}
+	}
+	return now
+}
+
+// awaitOutcome reads on as long as writes are under way and none has ended since the sample before.
+func (r *round) awaitOutcome(ctx context.Context, p *model.Process, before *sample, now sample) sample {
+	for range hangingReadings {
+		writes := now.writes[""]
+		if writes.underWay == 0 || writes.total != before.writes[""].total || clock.Sleep(ctx, shortestWindow) != nil {
+			break
+		}
+		now = r.read(ctx, p)
+		now.follow(before)
 	}
 	return now
 }
@@ -195,15 +212,17 @@ func counts(m transport.Metrics, counters product.Counters) map[string]count {
 		c.failed[strings.Join(cause, ", ")] += s.Value + s.Count
 		out[s.Labels[counters.Instance]] = c
 	}
+	if counters.Succeeded.Metric != "" {
+		c := out[""]
+		c.succeeded, c.countsSuccess = m.Sum(counters.Succeeded.Metric), true
+		c.underWay = max(c.total-c.succeeded-c.failed[""], 0)
+		c.total -= c.underWay
+		out[""] = c
+	}
 	if failed := out[""].failed; failed != nil {
 		for _, s := range matching(m, counters.Excused) {
 			failed[""] -= s.Value
 		}
-	}
-	if counters.Succeeded.Metric != "" {
-		c := out[""]
-		c.succeeded, c.countsSuccess = m.Sum(counters.Succeeded.Metric), true
-		out[""] = c
 	}
 	return out
 }
