@@ -205,9 +205,9 @@ func (c *Config) tls() (security.Outgoing, error) {
 	if !c.TLSEnabled {
 		return nil, nil
 	}
-	out, err := security.Config{CAPath: c.TLSCAPath, CertPath: c.TLSCertPath, KeyPath: c.TLSKeyPath,
+	out, err := security.Follow(security.Config{CAPath: c.TLSCAPath, CertPath: c.TLSCertPath, KeyPath: c.TLSKeyPath,
 		ServerName: c.TLSServerName, MinVersion: c.TLSMinVersion, CipherSuites: c.TLSCipherSuites,
-		SkipVerify: c.TLSSkipVerify}.Outgoing()
+		SkipVerify: c.TLSSkipVerify})
 	if err != nil {
 		return nil, fmt.Errorf("ingest.kafka: %w", err)
 	}

@@ -43,7 +43,7 @@ type Client struct {
 // InCluster returns the client and the namespace of the service account in dir. server is a HOST:PORT.
 func InCluster(server, dir string) (c *Client, namespace string, err error) {
 	name, nameErr := textfile.Read(filepath.Join(dir, "namespace"))
-	secure, err := security.Config{CAPath: filepath.Join(dir, "ca.crt")}.Outgoing()
+	secure, err := security.Follow(security.Config{CAPath: filepath.Join(dir, "ca.crt")})
 	if err = errors.Join(nameErr, err); err != nil {
 		return nil, "", fmt.Errorf("read the service account: %w", err)
 	}

@@ -32,7 +32,7 @@ func TestFilesFromWindows(t *testing.T) {
 		if _, err := LoadKeyPair(cfg.CertPath, cfg.KeyPath); err != nil {
 			t.Error(err)
 		}
-		if _, err := (Config{CAPath: cfg.CAPath}).Outgoing(); err != nil {
+		if _, err := Follow(Config{CAPath: cfg.CAPath}); err != nil {
 			t.Error(err)
 		}
 		if got := ReadExpiries(cfg.CertPath, cfg.CAPath); len(got) != 2 {

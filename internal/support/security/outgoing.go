@@ -20,8 +20,8 @@ import (
 // address that was dialed. So each connection takes its configuration from here.
 type Outgoing func() *tls.Config
 
-// Outgoing loads the files, and follows their changes. While they cannot be loaded, the previous ones remain in use.
-func (c Config) Outgoing() (Outgoing, error) {
+// Follow loads the files, and follows their changes. While they cannot be loaded, the previous ones remain in use.
+func Follow(c Config) (Outgoing, error) {
 	c.Anonymous = true
 	s := &Source{cfg: c, log: slog.Default(), checked: time.Now()}
 	if err := s.load(); err != nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/ringctl/ringctl/internal/cluster/kv/etcdkv"
 	"github.com/ringctl/ringctl/internal/cluster/kv/gossipkv"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
+	"github.com/ringctl/ringctl/internal/support/security"
 )
 
 // store returns the KV store of a ring, opened on first use.
@@ -62,7 +63,7 @@ func (r *Rings) openStore(s *config.RingSpec, kind string) (kv.Store, error) {
 		c.TLS = r.tls.Servers()
 		if k.Etcd.TLSEnabled {
 			var err error
-			c.TLS, err = k.Etcd.TLS().Outgoing()
+			c.TLS, err = security.Follow(k.Etcd.TLS())
 			if err != nil {
 				return nil, fmt.Errorf("etcd: %w", err)
 			}

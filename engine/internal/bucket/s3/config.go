@@ -129,9 +129,9 @@ func (c *Config) Validate() error {
 
 // tlsConfig reads the certificates.
 func (c *Config) tlsConfig() (security.Outgoing, error) {
-	t, err := security.Config{CAPath: c.TLSCAPath, CertPath: c.TLSCertPath, KeyPath: c.TLSKeyPath,
+	t, err := security.Follow(security.Config{CAPath: c.TLSCAPath, CertPath: c.TLSCertPath, KeyPath: c.TLSKeyPath,
 		ServerName: c.TLSServerName, MinVersion: c.TLSMinVersion, CipherSuites: c.TLSCipherSuites,
-		SkipVerify: c.TLSInsecureSkipVerify}.Outgoing()
+		SkipVerify: c.TLSInsecureSkipVerify})
 	if err != nil {
 		return nil, fmt.Errorf("s3: %w", err)
 	}

@@ -164,7 +164,7 @@ func (c *ClientConfig) tlsConfig() (security.Outgoing, error) {
 	if !c.TLS {
 		return nil, nil
 	}
-	return c.security().Outgoing()
+	return security.Follow(c.security())
 }
 
 // splitList splits a list at commas and spaces.

@@ -92,7 +92,7 @@ func (s *Set) add(c *Config) error {
 	}
 	creds := insecure.NewCredentials()
 	if !c.OTLPGRPC.TLS.Insecure {
-		secure, err := security.Config{CAPath: c.OTLPGRPC.TLS.CertFile}.Outgoing()
+		secure, err := security.Follow(security.Config{CAPath: c.OTLPGRPC.TLS.CertFile})
 		if err != nil {
 			return err
 		}

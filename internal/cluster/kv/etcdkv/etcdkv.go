@@ -89,8 +89,8 @@ func (cfg Config) loadTLS() (security.Outgoing, error) {
 	if (cfg.CertPath == "") != (cfg.KeyPath == "") {
 		return nil, errors.New("tls: a client certificate needs both its file and the file of its key")
 	}
-	return security.Config{CAPath: cfg.CAPath, CertPath: cfg.CertPath, KeyPath: cfg.KeyPath, ServerName: cfg.ServerName,
-		SkipVerify: cfg.InsecureSkipVerify}.Outgoing()
+	return security.Follow(security.Config{CAPath: cfg.CAPath, CertPath: cfg.CertPath, KeyPath: cfg.KeyPath,
+		ServerName: cfg.ServerName, SkipVerify: cfg.InsecureSkipVerify})
 }
 
 // Close closes the connection and ends all watches.
