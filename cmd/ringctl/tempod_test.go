@@ -367,7 +367,7 @@ func (l *processCluster) drain(t *testing.T) {
 	eventually(t, "the owners have left", func() string {
 		next, _ = l.ringctl(1, "partition", "drain", "1", "--window", "3s", "-o", "jsonpath={.data.next}")
 		return next
-	}, contains("ringctl partition owner remove live-store-"))
+	}, contains("ringctl forget live-store-a-1 live-store-b-1 live-store-c-1 --everywhere"))
 	for _, s := range owners {
 		l.ringctl(0, "partition", "owner", "remove", s.name, "--yes")
 	}

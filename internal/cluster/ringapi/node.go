@@ -134,7 +134,7 @@ type NodeRequest struct {
 	KafkaPartition *int32 `json:"kafkaPartition,omitempty"`
 }
 
-// Act says who makes a change and why, in the words of the caller.
+// Act holds the author and the reason of a change, in the words of the caller.
 type Act struct {
 	Actor  string `json:"actor,omitempty"`
 	Reason string `json:"reason,omitempty"`

@@ -122,7 +122,7 @@ func (o *acceptOptions) confirm(ctx context.Context, api *traceclient.Client, id
 	return (&cli.ConfirmOptions{Factory: o.Factory}).AskToConfirm(ctx, p)
 }
 
-// describeLeft says whether queries succeed, according to the losses that are listed now.
+// describeLeft reports whether queries succeed, according to the losses that are listed now.
 func describeLeft(list *traceapi.LossList, err error) string {
 	if err != nil || len(list.Missing) > 0 {
 		return "not all replicas could be asked for other losses; see: ringctl traces losses"
