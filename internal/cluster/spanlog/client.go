@@ -191,6 +191,12 @@ func (c *Client) End(ctx context.Context, partition int32) (int64, error) {
 	return 0, fmt.Errorf("kafka: partition %d: %w", partition, err)
 }
 
+// TopicID returns the ID of the topic that the brokers have now.
+func (c *Client) TopicID(ctx context.Context) (string, error) {
+	topic, err := c.describeTopic(kadm.WithAuthorizedOps(ctx)) // the option bypasses the client's cache
+	return idOf(topic), err
+}
+
 // unlessPartial returns nil if some brokers have responded. The partitions of the others are missing in the response.
 func unlessPartial(err error) error {
 	var some *kadm.ShardErrors

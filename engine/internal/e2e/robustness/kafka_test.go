@@ -29,8 +29,6 @@ const (
 	brokerAddress = "127.0.3.1:9092"
 	// rescueTime is the time within which running live-stores upload what Kafka has lost.
 	rescueTime = time.Minute
-	// noticeTime covers the interval in which a process checks the ID of the topic.
-	noticeTime = 15 * time.Second
 )
 
 // broker is Kafka, with one broker in memory.
@@ -42,8 +40,6 @@ type broker struct {
 	isDown, isCompacted bool
 	// mayHaveLost says that an operator must look for losses.
 	mayHaveLost bool
-	// noticedAt is the time by which live-stores have learned that the topic is a new one.
-	noticedAt time.Time
 }
 
 func (w *world) startBroker() {
@@ -64,15 +60,6 @@ func (b *broker) close() {
 		b.admin.Close()
 		b.Close()
 	}
-}
-
-// readableFrom returns the time from which results must have the spans that were acknowledged at a time. A live-store
-// that has not noticed a new topic yet takes its first records for read.
-func (b *broker) readableFrom(acknowledged time.Time) time.Time {
-	if b == nil {
-		return acknowledged
-	}
-	return later(acknowledged, b.noticedAt)
 }
 
 // works reports whether Kafka takes records, or is not in use.
@@ -163,9 +150,6 @@ func (w *world) harmTopic(s step) {
 	}
 	w.kafka.mayHaveLost = true
 	w.kafka.isCompacted = s[1] == "compact" || (s[1] == "truncate" && w.kafka.isCompacted)
-	if s[1] == "delete" || s[1] == "replace" {
-		w.kafka.noticedAt = time.Now().Add(noticeTime)
-	}
 	w.promises.excuse(recoveryTime, writes)
 	w.reassess()
 	if !w.changeKafka(harm) {

@@ -101,7 +101,7 @@ func (w *world) export(n *node, p *process, spans []*span) (acknowledged, repeat
 	r.to = time.Now()
 	if err == nil && generation == w.stores["traces"] {
 		w.counts["acknowledged exports"]++
-		stored(spans, w.kafka.readableFrom(r.to))
+		stored(spans, r.to)
 	}
 	return err == nil, w.judgeOutcome(n, p, writes, "an export", r, err)
 }

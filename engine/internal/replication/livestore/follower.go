@@ -23,6 +23,7 @@ import (
 
 // Log is the part of a spanlog.Client that a follower uses.
 type Log interface {
+	TopicID(ctx context.Context) (string, error)
 	Status(ctx context.Context) (map[int32]spanlog.PartitionStatus, error)
 	End(ctx context.Context, partition int32) (int64, error)
 	Read(partition int32, from int64) (*spanlog.Reader, error)
@@ -323,6 +324,24 @@ func (f *Follower) checkComplete() error {
 	return nil
 }
 
+// checkTopic returns an error if the follower's position is one of a topic that has been replaced. The new topic may
+// have acknowledged records below that position.
+func (f *Follower) checkTopic(ctx context.Context) error {
+	f.mu.Lock()
+	reading := f.built.TopicID
+	f.mu.Unlock()
+	ctx, cancel := context.WithTimeout(ctx, confirmWait)
+	defer cancel()
+	current, err := f.spans.TopicID(ctx)
+	if err == nil && reading != "" && current != reading {
+		err = spanlog.ErrNewTopic
+	}
+	if err != nil {
+		return fmt.Errorf("partition %d: %w", f.cfg.Partition, err)
+	}
+	return nil
+}
+
 // confirmWait bounds how long a request waits for spans that were acknowledged before it.
 const confirmWait = time.Second
 
@@ -342,7 +361,7 @@ func (f *Follower) Confirm(ctx context.Context, tenantID string) error {
 		return fmt.Errorf("the end of partition %d is unknown: %w", f.cfg.Partition, err)
 	}
 	if f.until(wait, func() bool { return f.position.Load() >= end }) == nil {
-		return f.checkComplete()
+		return cmp.Or(f.checkComplete(), f.checkTopic(ctx))
 	}
 	age := time.Since(time.Unix(0, f.newest.Load())).Round(time.Second)
 	return fmt.Errorf("partition %d: this live-store is %d records behind the span log; its newest span is %s old", f.cfg.Partition, end-f.position.Load(), age)
