@@ -255,7 +255,7 @@ func TestNightShift(t *testing.T) {
 	heartbeat(0, 0, 1, 2, 3, 5) // ringctl refuses changes without a recent heartbeat
 	o.expect(0, []string{"forget", "ingester", "ingester-4", "--yes"}, "5 of 5 members agree")
 	o.expect(0, []string{"wait", "--assume-ready", "--for=gone=ingester-4", "--for=healthy", "--for=converged", "--max", "1m"}, "true in 5 views")
-	o.expect(0, []string{"status"}, "5/5", "ok +1")
+	o.expect(0, []string{"status"}, "5/5", "ok +0", "lacks the copies of ingester-4")
 	f.shows(t, slices.DeleteFunc(names, func(n string) bool { return n == "ingester-4" })...)
 }
 
