@@ -110,7 +110,8 @@ func readings(pages map[string]string) map[string]reading {
 		"recipes/forget.md": {
 			before: practiceFiles,
 			phrases: []string{
-				"ingester-4 ACTIVE unhealthy", "forget ingester ingester-4 done", "true in", "ok +1 ok +1",
+				"ingester-4 ACTIVE unhealthy", "forget ingester ingester-4 done", "true in",
+				"100 % of keys have three healthy copies",
 			},
 		},
 		"recipes/power-cut.md": {before: practiceFiles},

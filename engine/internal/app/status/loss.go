@@ -16,6 +16,7 @@ import (
 func (p *Node) AcceptLoss(w http.ResponseWriter, req *http.Request) {
 	rec := ringapi.Audit{Actor: "admin listener", Remote: req.RemoteAddr, Subject: p.Config.Instance.ID,
 		Reason: req.URL.Query().Get("reason")}
+	ctx := req.Context()
 	word, lost, accept := "accepted:", p.Replicas.LostSpans(), p.Replicas.AcceptLoss
 	if name := req.URL.Query().Get("absent"); name != "" {
 		absent := slices.DeleteFunc(p.AbsentReplicas(), func(a ringapi.Absence) bool { return a.InRing || a.Name != name })
@@ -24,13 +25,13 @@ func (p *Node) AcceptLoss(w http.ResponseWriter, req *http.Request) {
 			return
 		}
 		rec.Subject, word, lost = name, "forgotten:", ringapi.DescribeAbsences(absent)
-		accept = func() error { return p.Register.Forget(req.Context(), ringapi.GiveUp(absent)) }
+		accept = func() error { return p.Register.Forget(ctx, ringapi.GiveUp(absent)) }
 	}
 	if lost == "" {
 		http.Error(w, "this process has lost no spans", http.StatusNotFound)
 		return
 	}
-	if err := p.giveUp(req.Context(), rec, lost, accept); err != nil {
+	if err := p.giveUp(ctx, rec, lost, accept); err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
 		return
 	}
