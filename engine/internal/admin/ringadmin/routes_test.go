@@ -43,7 +43,8 @@ func newTrial(t *testing.T, seed uint64) *trial {
 	rng := rand.New(rand.NewPCG(seed, 0))
 	x := &trial{stage: newStage(t), force: rng.IntN(3) == 0}
 	var err error
-	if x.cluster, err = clienttest.Start(t.Context(), clienttest.Config{Names: []string{"node"}}); err != nil {
+	x.cluster, err = clienttest.Start(t.Context(), clienttest.Config{Names: []string{"node"}})
+	if err != nil {
 		t.Fatal(err)
 	}
 	put := func(key, name string, tokens int) []string {
