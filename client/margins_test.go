@@ -39,7 +39,7 @@ func (s stops) allowsAny(n int, units [][]string, chosen ...string) bool {
 
 func singles(ids []string) [][]string { return slices.Collect(slices.Chunk(ids, 1)) }
 
-// allowed returns those of some instances that may stop by themselves.
+// allowed returns the given instances that may stop by themselves.
 func (s stops) allowed(ids []string) []string {
 	return slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return !s.allows(id) })
 }

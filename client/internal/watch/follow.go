@@ -64,7 +64,8 @@ type follower struct {
 	// snapshots then stop, because they would look fresh.
 	heardAt time.Time
 	lost    bool
-	// listedAt is when a node last listed the guest or sent it news. isForgotten is true once none has for silenceLimit.
+	// listedAt is the last time at which a node listed the guest or sent it news. isForgotten becomes true after
+	// silenceLimit without either.
 	listedAt    time.Time
 	isForgotten bool
 

@@ -17,7 +17,7 @@ import (
 var ErrNotTheStore = errors.New("status 404 that may come from a proxy, and not from the store")
 
 // Outage wraps [ErrDown] in the error of a request if it shows an outage, and not a mistake in the configuration.
-// status is that of the response; 0 for none.
+// status is the HTTP status, or 0 if there was no response.
 func Outage(err error, status int) error {
 	if isMistake(err) || !isFault(err, status) {
 		return err

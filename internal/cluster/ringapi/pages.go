@@ -69,7 +69,7 @@ type PagePartition struct {
 	NumTokens     int     `json:"num_tokens"`
 	Ownership     float64 `json:"ownership_percent"`
 	HealthyOwners int     `json:"healthy_owners"`
-	// LockedSince is the time of the last change of the lock, and OwnersSince that of each owner's entry.
+	// LockedSince is the time of the last change of the lock. OwnersSince has the time of each owner's entry.
 	LockedSince time.Time            `json:"locked_since,omitzero"`
 	OwnersSince map[string]time.Time `json:"owners_since,omitempty"`
 }

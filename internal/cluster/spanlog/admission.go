@@ -90,7 +90,7 @@ func (c *Client) isAdmitted() bool { return c.admitted.Load() != nil && c.refusa
 // admit decides whether this process may use the topic. Without again, a decision about the same topic stands.
 //
 // A process refuses only on evidence that the topic is another's. An outage of the bucket, or a missing permission on
-// a consumer group, leaves it on the topic, because Kafka is what keeps the spans during such an outage.
+// a consumer group, leaves it on the topic, because Kafka keeps the spans during such an outage.
 func (c *Client) admit(ctx context.Context, again bool) (*admission, error) {
 	if err := c.admitting.LockContext(ctx); err != nil {
 		return nil, err

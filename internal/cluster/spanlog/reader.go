@@ -39,7 +39,7 @@ type Reader struct {
 	closed    bool // the section has ended
 	pending   []*kgo.Record
 	recreated int64 // of the client when the reader began
-	// truncations is that of the partition's progress when the reader began.
+	// truncations counts the truncations of the partition before the reader began.
 	truncations int
 }
 

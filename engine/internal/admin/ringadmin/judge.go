@@ -138,7 +138,7 @@ func (j *judgement) find(ringKey string, writePath func(tenant string) string) t
 	return j.picture.SpotOfKey(key)
 }
 
-// describePlace says where the new spans of a trace go.
+// describePlace names the replicas that get the new spans of a trace.
 func describePlace(p *model.Placement) string {
 	var taking, others []string
 	for _, replica := range p.Replicas {

@@ -151,7 +151,7 @@ func (a *API) acceptLosses(r *http.Request, c caller) (any, error) {
 			return nil
 		case len(list.Missing) > 0:
 			return unavailable(errors.New(list.Missing[0]))
-		case len(replicas) > 0 || a.isGivenUp(id): // a repetition succeeds, like that of any change
+		case len(replicas) > 0 || a.isGivenUp(id): // repeating a change succeeds
 			rec.After = "nothing was left to give up"
 			return nil
 		}

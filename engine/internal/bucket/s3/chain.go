@@ -21,7 +21,7 @@ import (
 type chain struct {
 	transport http.RoundTripper
 	role      *credentials.IAM
-	// found has given credentials before. It stays the only source, so that a fault does not change who tempod is.
+	// found has given credentials before. It stays the only source, so that a fault cannot change tempod's identity.
 	found    credentials.Provider
 	isLogged bool
 }
@@ -78,7 +78,7 @@ func (c *chain) ask(ctx context.Context, source credentials.Provider) (_ credent
 	return v, false, err
 }
 
-// lastResponse notes who has responded how, which the errors of the library do not say.
+// lastResponse records the last response of a credential service, because the library's errors leave it out.
 type lastResponse struct {
 	next   http.RoundTripper
 	host   string

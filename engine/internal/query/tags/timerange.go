@@ -21,7 +21,7 @@ func (f *filter) covers(info *columnar.Info) bool {
 	return (f.start == 0 || info.Start >= f.start) && (f.end == 0 || info.End <= f.end)
 }
 
-// inRange returns those of some rows whose spans overlap the time range. A span without a start lies at its end.
+// inRange returns the given rows whose spans overlap the time range. A span without a start lies at its end.
 func (f *filter) inRange(s *eval.Scan, rows columnar.Bitmap) (columnar.Bitmap, error) {
 	starts, ofStarts := s.Intrinsic(columnar.KeyStart, rows)
 	durations, ofDurations := s.Intrinsic(columnar.KeyDuration, rows)

@@ -49,7 +49,7 @@ func (b *checkedBatch) size() int { return sizeBatch + len(b.open)*len(trace.ID{
 // blockSet has the ascending IDs of some blocks. It is immutable, and nil is empty.
 type blockSet struct{ ids []string }
 
-// lacking returns those of some blocks that the set lacks.
+// lacking returns the given blocks that are not in the set.
 func (s *blockSet) lacking(blocks []Block) (out []Block) {
 	if s == nil {
 		return blocks

@@ -88,8 +88,8 @@ func (f *Follower) restart(ctx context.Context, why error) error {
 
 var errTruncated = errors.New("the brokers have lost the end of the partition")
 
-// compare learns the state of the partition, and uploads the blocks whose records Kafka has lost. position is that of
-// the follower before the status was read.
+// compare learns the state of the partition, and uploads the blocks whose records Kafka has lost. position is the
+// follower's offset from before the status was read.
 func (f *Follower) compare(ctx context.Context, s spanlog.PartitionStatus, position int64) error {
 	f.adding.Lock()
 	f.mu.Lock()

@@ -82,7 +82,7 @@ func (c *cluster) open() *spanlog.Client {
 	return spans
 }
 
-// progress returns that of partition 0.
+// progress returns the progress of partition 0.
 func (c *cluster) progress() spanlog.Progress {
 	status, err := c.spans.Status(c.t.Context())
 	if err != nil {
