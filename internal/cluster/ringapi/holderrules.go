@@ -20,9 +20,10 @@ const (
 	HeldByKafka      = "kafka"
 )
 
-// HolderOverlaps reports whether a holder may have spans between two times.
+// HolderOverlaps reports whether a holder may have spans between two times. The times of records that Kafka has lost
+// say only when they were written. Nothing has read them, so their spans may have any timestamp.
 func HolderOverlaps(h *Holder, from, to time.Time) bool {
-	return !h.From.After(to) && !h.To.Before(from)
+	return h.Ring == HeldByKafka || (!h.From.After(to) && !h.To.Before(from))
 }
 
 // HolderQuorum returns the holders with which h may have all copies of a span, including h. It returns nil if every

@@ -16,7 +16,7 @@ type Holder struct {
 	Zone     string `json:"zone,omitempty"`
 	// Partition is the partition of a live-store, or of deleted records. It is -1 if a whole topic is gone.
 	Partition int32 `json:"partition,omitempty"`
-	// From and To bound the timestamps of the spans.
+	// From and To bound the timestamps of the spans. For deleted records, they bound the time of their writing.
 	From time.Time `json:"from,omitzero"`
 	To   time.Time `json:"to,omitzero"`
 	// Copies is the lowest number of disks that have any of the spans. ZoneAware says that they are in different zones.

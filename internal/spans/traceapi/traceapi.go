@@ -113,6 +113,7 @@ type Loss struct {
 	Instance string `json:"instance"`
 	Ring     string `json:"ring"`
 	// From and To bound the timestamps of the spans. Results for that time are refused or marked as partial.
+	// For records that Kafka has lost, they bound the time of their writing, and the results for all times are marked.
 	From  time.Time `json:"from"`
 	To    time.Time `json:"to"`
 	Bytes int64     `json:"bytes"` // that were damaged
