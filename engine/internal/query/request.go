@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/query/dedup"
 	"github.com/ringctl/ringctl/engine/internal/query/metrics"
@@ -213,6 +214,9 @@ type Response struct {
 	SoleHolders []string
 	// OwnBlocks lists those of [Request.OwnBlocks] that a replica has evaluated.
 	OwnBlocks []string
+	// MaxListAge is set if the response leaves out spans because blocks have had them for this long. An older list of
+	// blocks may lack these spans. It is a duration, so that the clocks of two processes need not agree.
+	MaxListAge time.Duration
 }
 
 // EmptyResponse returns the response of a node without matching spans.
@@ -237,6 +241,9 @@ func (q *Request) Merge(ctx context.Context, sum, part *Response) error {
 		sum.Late = MergeTimes(sum.Late, part.Late)
 	}
 	sum.Open.add(part.Open)
+	if part.MaxListAge > 0 {
+		sum.MaxListAge = min(part.MaxListAge, cmp.Or(sum.MaxListAge, part.MaxListAge))
+	}
 	switch {
 	case q.TraceID != nil:
 		return sum.mergeTrace(part, q.MaxTraceBytes)

@@ -77,6 +77,16 @@ func (p Progress) Before(t time.Time) (offset int64) {
 	return offset
 }
 
+// Reached returns a time at which all records before an offset were in blocks, or were marked as lost. ok is false if
+// some are not. The time is zero if the progress has none, because no process of this cluster has built the records.
+func (p Progress) Reached(offset int64) (at time.Time, ok bool) {
+	i := slices.IndexFunc(p.Boundaries, func(b Boundary) bool { return b.Offset >= offset })
+	if i >= 0 && p.Boundaries[i].Unix > 0 {
+		at = time.Unix(p.Boundaries[i].Unix+1, 0) // the boundary has only whole seconds
+	}
+	return at, i >= 0
+}
+
 // with returns the progress with a further boundary.
 func (p Progress) with(offset int64, now time.Time) Progress {
 	kept := p.Boundaries

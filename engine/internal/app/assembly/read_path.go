@@ -102,7 +102,7 @@ func (e *Engine) openFrontend() error {
 
 		Replicated: e.cfg.Clustered() || e.cfg.UsesKafka(), RecentAge: horizon.RecentFor(e.cfg),
 		OwnAge: horizon.OwnFor(e.cfg), ReplicasKeepFor: horizon.OfferedFor(e.cfg), RefusePartial: true,
-		Summaries: blocks.Summaries, WithoutTrace: blocks.WithoutTrace, CachedJobs: results != nil,
+		Summaries: blocks.Summaries, WithoutTrace: blocks.WithoutTrace, CachedJobs: results != nil, Listing: blocks,
 		Marks: buckets.FrontendMarks{Store: e.storage.Marks, Limits: e.limits.For},
 	}, blocks, queriers{w}, runner, time.Now, e.log, e.life.Metrics)
 	e.frontend.Routes(e.routes)

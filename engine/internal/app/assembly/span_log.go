@@ -29,7 +29,8 @@ func (e *Engine) installation() spanlog.Installation {
 	in := spanlog.Installation{
 		Bucket: kafka.Bucket{Of: e.storage.Bucket}, Label: e.cfg.Memberlist.ClusterLabel,
 		InUse:    func() bool { return slices.Contains(e.limits.WritePaths(), config.PathKafka) },
-		IsWriter: e.cfg.Has(config.TargetDistributor), Visible: horizon.VisibleAfter(e.cfg), RescueTime: rescueTime,
+		IsWriter: e.cfg.Has(config.TargetDistributor), RescueTime: rescueTime,
+		Visible: horizon.ListedAfter(e.cfg.Storage.Trace.Poll),
 	}
 	if e.needsRegister() {
 		in.NoteLoss = func(ctx context.Context, l spanlog.Loss) error {
@@ -77,7 +78,7 @@ func (e *Engine) openFollower(owned *membership.Partition, liveStores func() *ri
 	c, partition := e.cfg.LiveStore.Recent, owned.ID()
 	e.pending = &kafka.NewPartitions{
 		Kafka: e.spans, Gossip: e.rings.Cluster, Owned: owned, LiveStores: liveStores,
-		VisibleAfter: horizon.VisibleAfter(e.cfg),
+		VisibleAfter: horizon.ListedAfter(e.cfg.Storage.Trace.Poll),
 	}
 	f, err := livestore.NewFollower(livestore.FollowerConfig{Partition: partition, Visible: horizon.VisibleAfter(e.cfg),
 		Uses: func(tenantID string) bool {

@@ -110,7 +110,7 @@ func (d *dispatcher) end(ctx context.Context, i int) error {
 // checkReplicas returns an error if the response of a job for the replicas shows that the plan does not hold.
 func (d *dispatcher) checkReplicas(ctx context.Context, i int) error {
 	job := &d.m.jobs[i]
-	if err := d.s.checkOverdue(d.plan, job); err != nil || i > 0 {
+	if err := d.s.checkOverdue(ctx, d.plan, job); err != nil || i > 0 {
 		return err
 	}
 	if err := d.plan.checkLate(job.response); err != nil {

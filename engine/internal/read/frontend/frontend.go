@@ -44,6 +44,14 @@ type Blocks interface {
 	Overlapping(tenantID string, start, end int64) (blocks []Block, missing []string)
 }
 
+// Listing tells how old the lists of [Blocks] are, and renews them.
+type Listing interface {
+	// CompleteAt returns a time at which the list of a tenant had all blocks.
+	CompleteAt(tenantID string) time.Time
+	// CatchUp makes the list of a tenant have the blocks that were uploaded before a time.
+	CatchUp(ctx context.Context, tenantID string, until time.Time) error
+}
+
 // Queriers lists the addresses of healthy queriers.
 type Queriers interface{ Healthy() []string }
 
@@ -58,6 +66,8 @@ type Config struct {
 	// ReplicasKeepFor is how long replicas offer the spans of a block after its upload. A result is partial if they took
 	// longer to respond, and a block has appeared meanwhile. 0 disables that.
 	ReplicasKeepFor time.Duration
+	// Listing is needed if replicas set [query.Response.MaxListAge].
+	Listing Listing
 	// SingleTenantQueries refuses queries over several tenants.
 	SingleTenantQueries bool
 	Timeout             time.Duration // of a request

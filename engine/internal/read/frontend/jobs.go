@@ -62,11 +62,16 @@ type jobPlan struct {
 	// The blocks were listed at this time and for this range.
 	listedAt time.Time
 	window   timeRange
+	// completeAt is [Listing.CompleteAt] of that list.
+	completeAt time.Time
 }
 
 // plan divides the request of one tenant into jobs.
 func (s *session) plan(req query.Request, w timeRange, queriers []string, late lateness) jobPlan {
 	f, p := s.f, jobPlan{late: late, listedAt: s.f.now()}
+	if f.cfg.Listing != nil { // before the list, which may then only be newer
+		p.completeAt = f.cfg.Listing.CompleteAt(req.Tenant)
+	}
 	listed := p.list(f.blocks, &req, w)
 	blocks := s.selectBlocks(&req, listed, &p)
 	p.blocks, p.blockBytes = len(blocks), sizeOf(blocks)

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -43,7 +44,7 @@ func Group(instanceID string) string {
 // FollowerConfig configures a follower.
 type FollowerConfig struct {
 	Partition int32
-	// Visible is the time after which every querier reads a block that was uploaded.
+	// Visible is the time after which queriers usually read a block that was uploaded. See [Follower.MaxListAge].
 	Visible time.Duration
 	// Uses reports whether the log may have recent spans of a tenant.
 	Uses func(tenantID string) bool
@@ -88,6 +89,9 @@ type Follower struct {
 	reusedBelow int64         // Kafka may have given the offsets below this one to other records before
 	unsureUntil time.Time     // see restart
 	progress    chan struct{} // closed and replaced when position or unbuilt change
+	// The records before skippedBelow, which the follower has not read, were in blocks at skippedUntil.
+	skippedBelow int64
+	skippedUntil time.Time
 }
 
 // head describes the records that the store has not cut yet. They belong to one section.
@@ -155,7 +159,8 @@ func (f *Follower) follow(ctx context.Context) error {
 	reading, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	f.mu.Lock()
-	f.built, f.readFrom, f.stopReading = s.Built, from, stop
+	f.built, f.readFrom, f.skippedBelow, f.stopReading = s.Built, from, 0, stop
+	f.dateSkipped()
 	f.mu.Unlock()
 	f.advance(from)
 	f.failure.Store(nil)
@@ -206,6 +211,7 @@ func (f *Follower) add(ctx context.Context, e spanlog.Entry) error {
 	f.head.isClosed = e.Closes
 	if e.Missing > 0 {
 		f.readFrom = e.Offset
+		f.dateSkipped()
 	}
 	f.mu.Unlock()
 	otlp, err := spanlog.Decode(f.decoded[:0], e.Value)
@@ -309,6 +315,34 @@ func (f *Follower) watchBuilders(ctx context.Context) {
 		}
 		_ = clock.Sleep(ctx, 5*time.Second)
 	}
+}
+
+// dateSkipped notes when blocks had the records that the follower has not read. Until they have them, checkComplete
+// fails. The caller holds f.mu.
+func (f *Follower) dateSkipped() {
+	if at, ok := f.built.Reached(f.readFrom); ok && f.skippedBelow < f.readFrom {
+		if now := time.Now(); at.After(now) { // by the clock of the block-builder
+			at = now
+		}
+		f.skippedBelow, f.skippedUntil = f.readFrom, later(f.skippedUntil, at)
+	}
+}
+
+func later(a, b time.Time) time.Time { return slices.MaxFunc([]time.Time{a, b}, time.Time.Compare) }
+
+// MaxListAge returns for how long blocks have had all spans that the follower has skipped at its start, or has dropped
+// since. It is 0 if there are none.
+//
+// The follower chooses these spans by the time that queriers usually need to find a block. But a list of blocks can be
+// much older, for example while the backend worker restarts. So the query-frontend compares this age with its list.
+func (f *Follower) MaxListAge() time.Duration {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	until := later(f.skippedUntil, f.store.HiddenUntil())
+	if until.IsZero() {
+		return 0
+	}
+	return max(1, time.Since(until))
 }
 
 // checkComplete returns an error while the follower lacks records that queries may find neither in a block nor among

@@ -133,6 +133,7 @@ func (f *Follower) sort(s spanlog.PartitionStatus, isLost func(from, to int64) b
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.built = s.Built
+	f.dateSkipped()
 	f.dropBuilt()
 	until = min(s.Begin, f.position.Load())
 	for _, b := range f.unbuilt {

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"path/filepath"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/bucket/local"
@@ -127,4 +128,31 @@ func TestAFollowerReportsRecordsThatItLacksUntilQueriesKnowTheirFate(t *testing.
 			t.Errorf("%s: got %v", want, err)
 		}
 	}
+}
+
+func TestAFollowerTellsSinceWhenBlocksHaveTheRecordsThatItHasSkipped(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ago := func(seconds int64) int64 { return time.Now().Unix() - seconds }
+		built := []spanlog.Boundary{
+			{}, {Offset: 10, Unix: ago(101)}, {Offset: 10, Unix: ago(71)}, {Offset: 20, Unix: ago(31)},
+			{Offset: 30, Unix: ago(-3600)},
+		}
+		for from, want := range map[int64]time.Duration{0: 0, 10: 100 * time.Second, 15: 30 * time.Second, 30: 1} {
+			f, err := NewFollower(FollowerConfig{Store: recent.Config{Dir: t.TempDir()}}, nil,
+				slog.New(slog.DiscardHandler), nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			f.readFrom = from
+			for _, known := range [][]spanlog.Boundary{built, built[4:]} { // a progress keeps only its last boundaries
+				f.sort(spanlog.PartitionStatus{Built: spanlog.Progress{Boundaries: known}}, nil)
+				if got := f.MaxListAge(); got != want {
+					t.Errorf("from the offset %d: got %v, want %v", from, got, want)
+				}
+			}
+			if err := f.store.Close(); err != nil {
+				t.Error(err)
+			}
+		}
+	})
 }

@@ -53,6 +53,8 @@ type Follower interface {
 	Confirm(ctx context.Context, tenantID string) error
 	Sources(tenantID string, excluded func(block.ID) bool) []columnar.Source
 	Holds(ctx context.Context, tenantID string, ids []trace.ID) ([]trace.ID, error)
+	// MaxListAge returns [query.Response.MaxListAge] for all earlier results of Sources.
+	MaxListAge() time.Duration
 }
 
 // Replica stores and queries recent spans. Safe for concurrent use.
@@ -126,6 +128,9 @@ func (r *Replica) Query(ctx context.Context, q *query.Request) (*query.Response,
 	}
 	response.Holds, response.OwnBlocks, response.FewestCopies, response.SoleHolders = holds, own, fewest, soleHolders
 	response.Late = executor.LateInRecentData(ctx, q, held)
+	if r.cfg.Follower != nil {
+		response.MaxListAge = r.cfg.Follower.MaxListAge()
+	}
 	if missing != nil {
 		response.SetUnconfirmed(missing)
 	}

@@ -180,15 +180,20 @@ func (c *Catalog) Ready() error {
 	return nil
 }
 
+// CompleteAt returns the start of the last complete listing of a tenant's blocks, or the zero time. The list has all
+// spans that were uploaded before.
+func (c *Catalog) CompleteAt(tenantID string) time.Time {
+	v := c.snapshot.Load()
+	if at, ok := v.complete[tenantID]; ok {
+		return at
+	}
+	return v.complete[""]
+}
+
 // Current returns an error if the list of a tenant may lack blocks that replicas no longer keep. Replicas keep an uploaded
 // block for at least Config.Stale and two polls.
 func (c *Catalog) Current(tenantID string) error {
-	v := c.snapshot.Load()
-	at, ok := v.complete[tenantID]
-	if !ok {
-		at = v.complete[""]
-	}
-	switch {
+	switch at := c.CompleteAt(tenantID); {
 	case at.IsZero():
 		return errors.New("blocks: the bucket could not be listed yet")
 	case c.cfg.Now().Sub(at) > max(c.cfg.Stale+2*c.cfg.Poll, time.Minute):

@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -20,8 +21,34 @@ func (c *Catalog) Refresh(ctx context.Context) error {
 		return err
 	}
 	defer c.mu.Unlock()
+	return c.refresh(ctx, "")
+}
+
+// CatchUp makes the list of a tenant have the blocks that were uploaded before a time. If the index is older, it lists
+// the blocks of the tenant.
+func (c *Catalog) CatchUp(ctx context.Context, tenantID string, until time.Time) error {
+	isBehind := func() bool { return c.CompleteAt(tenantID).Before(until) }
+	if !isBehind() {
+		return nil
+	}
+	if err := c.mu.LockContext(ctx); err != nil {
+		return err
+	}
+	defer c.mu.Unlock()
+	var err error
+	if isBehind() { // concurrent queries share one listing
+		err = c.refresh(ctx, tenantID)
+	}
+	if isBehind() {
+		return cmp.Or(err, errors.New("the bucket has not been listed"))
+	}
+	return nil
+}
+
+// refresh polls the bucket, and does not rely on the index of a tenant, unless that is empty. The caller holds c.mu.
+func (c *Catalog) refresh(ctx context.Context, behind string) error {
 	start := time.Now()
-	err := c.poll(ctx)
+	err := c.poll(ctx, behind)
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}
@@ -33,7 +60,7 @@ func (c *Catalog) Refresh(ctx context.Context) error {
 
 // poll reads the indexes that changed, and lists the blocks of tenants without a
 // usable index.
-func (c *Catalog) poll(ctx context.Context) error {
+func (c *Catalog) poll(ctx context.Context, behind string) error {
 	if c.cfg.Unlisted && !c.polled.IsZero() {
 		return nil
 	}
@@ -71,6 +98,9 @@ func (c *Catalog) poll(ctx context.Context) error {
 	}
 	now := c.cfg.Now()
 	stale := c.stale(indexes, now)
+	if behind != "" && !slices.Contains(stale, behind) {
+		stale = append(stale, behind)
+	}
 	if now.Sub(c.listed).Abs() >= c.listInterval() || len(stale) > len(c.tenants)/2 || len(indexes) == 0 {
 		return c.listAll(ctx, stale)
 	}

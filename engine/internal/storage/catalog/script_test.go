@@ -2,7 +2,6 @@ package catalog
 
 import (
 	"bytes"
-	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -115,7 +114,13 @@ func (e *environment) do(t *testing.T, cmd string, args []string) string {
 	case "index":
 		return errorText(e.index(t, tenantOf(0), args[1:]))
 	case "poll":
-		return e.poll(ctx)
+		return e.count(func() error { return e.c.Refresh(ctx) })
+	case "catch-up": // with the blocks from before some time ago
+		d, err := time.ParseDuration(args[1])
+		if err != nil {
+			t.Fatal(err)
+		}
+		return e.count(func() error { return e.c.CatchUp(ctx, args[0], e.now.Add(-d)) })
 	case "ready":
 		return errorText(e.c.Ready())
 	case "current":
@@ -190,11 +195,11 @@ func (e *environment) index(t *testing.T, tenantID string, ago []string) error {
 	return PutIndex(t.Context(), e.b, Index{Tenant: tenantID, Built: built, Blocks: held[tenantID].Visible()})
 }
 
-// poll returns the operations of a poll and its log.
-func (e *environment) poll(ctx context.Context) string {
+// count returns the operations of a poll and its log.
+func (e *environment) count(poll func() error) string {
 	clear(e.ops)
 	e.log.Reset()
-	err := e.c.Refresh(ctx)
+	err := poll()
 	var out strings.Builder
 	for _, op := range []string{"list", "get", "readat"} {
 		if e.ops[op] > 0 {

@@ -49,6 +49,8 @@ type Store struct {
 	onArrival  func(from, to time.Time) // nil for none
 	setAside   setAside
 
+	hiddenUntil atomic.Pointer[time.Time] // see [Store.HiddenUntil]
+
 	// cutting excludes cuts while a push is in the log but not yet in the head. Lock
 	// order: cutting, mu, tenantState.mu.
 	cutting sync.RWMutex

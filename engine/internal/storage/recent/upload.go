@@ -1,6 +1,7 @@
 package recent
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -169,6 +170,7 @@ func (s *Store) removeUploaded(t *tenantState, obsolete ...*localBlock) {
 		case b.uploaded.IsZero() || now.Sub(b.uploaded) < s.cfg.KeepLocal:
 		case b.hidden.IsZero():
 			b.hidden = now
+			s.noteHidden(b.uploaded)
 		case unused(b) && floor >= b.after:
 			drop = append(drop, b)
 			continue
@@ -187,3 +189,15 @@ func (s *Store) removeUploaded(t *tenantState, obsolete ...*localBlock) {
 			"early_for_space", slices.Contains(obsolete, b))
 	}
 }
+
+func (s *Store) noteHidden(uploaded time.Time) {
+	for {
+		last := s.hiddenUntil.Load()
+		if (last != nil && !uploaded.After(*last)) || s.hiddenUntil.CompareAndSwap(last, &uploaded) {
+			return
+		}
+	}
+}
+
+// HiddenUntil returns the latest upload of a block that [Store.Sources] no longer returns, or the zero time.
+func (s *Store) HiddenUntil() time.Time { return *cmp.Or(s.hiddenUntil.Load(), new(time.Time)) }

@@ -1958,6 +1958,7 @@ type QueryResponse struct {
 	Located       *Located      `protobuf:"bytes,42,opt,name=located,proto3" json:"located,omitempty"`
 	OpenNew       []*TraceBatch `protobuf:"bytes,43,rep,name=open_new,json=openNew,proto3" json:"open_new,omitempty"`
 	OpenMore      bool          `protobuf:"varint,44,opt,name=open_more,json=openMore,proto3" json:"open_more,omitempty"`
+	MaxListAge    int64         `protobuf:"varint,50,opt,name=max_list_age,json=maxListAge,proto3" json:"max_list_age,omitempty"` // query.Response.MaxListAge, in nanoseconds
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2130,6 +2131,13 @@ func (x *QueryResponse) GetOpenMore() bool {
 		return x.OpenMore
 	}
 	return false
+}
+
+func (x *QueryResponse) GetMaxListAge() int64 {
+	if x != nil {
+		return x.MaxListAge
+	}
+	return 0
 }
 
 // Gap adds to a text in "missing" or "partial".
@@ -3578,7 +3586,7 @@ const file_peer_proto_rawDesc = "" +
 	"\x04last\x18\x02 \x03(\rR\x04last\"4\n" +
 	"\bIDRanges\x12\x14\n" +
 	"\x05first\x18\x01 \x03(\fR\x05first\x12\x12\n" +
-	"\x04last\x18\x02 \x03(\fR\x04last\"\x96\x06\n" +
+	"\x04last\x18\x02 \x03(\fR\x04last\"\xb8\x06\n" +
 	"\rQueryResponse\x12\x16\n" +
 	"\x06result\x18\x01 \x01(\fR\x06result\x12\x18\n" +
 	"\amissing\x18\x02 \x03(\tR\amissing\x12\x1e\n" +
@@ -3603,7 +3611,9 @@ const file_peer_proto_rawDesc = "" +
 	"\x0eopen_in_blocks\x18) \x01(\fR\fopenInBlocks\x122\n" +
 	"\alocated\x18* \x01(\v2\x18.ringctl.peer.v1.LocatedR\alocated\x126\n" +
 	"\bopen_new\x18+ \x03(\v2\x1b.ringctl.peer.v1.TraceBatchR\aopenNew\x12\x1b\n" +
-	"\topen_more\x18, \x01(\bR\bopenMoreJ\x04\b\x03\x10\x04\"C\n" +
+	"\topen_more\x18, \x01(\bR\bopenMore\x12 \n" +
+	"\fmax_list_age\x182 \x01(\x03R\n" +
+	"maxListAgeJ\x04\b\x03\x10\x04\"C\n" +
 	"\x03Gap\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\rR\x04code\x12\x12\n" +
 	"\x04text\x18\x02 \x01(\rR\x04text\x12\x14\n" +
