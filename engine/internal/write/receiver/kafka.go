@@ -9,9 +9,11 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+	"golang.org/x/sync/semaphore"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
@@ -30,6 +32,9 @@ type kafkaReader struct {
 	catchUpOptions []kgo.Opt
 	toStart        []string      // tenants whose own reader is due; guarded by the lock of the progress
 	wake           chan struct{} // signals that toStart has grown
+
+	turns     *semaphore.Weighted // one for each open reader of a tenant
+	wantTurns atomic.Int64        // the tenants that have a turn, or wait for one
 }
 
 // fetchBytes bounds the records that wait in memory.
@@ -44,6 +49,7 @@ func (r *Receiver) openKafka(cfg KafkaConfig) (server, error) {
 	options = append(options, kgo.WithHooks(connectionLog{r.refusals}), kgo.MaxConcurrentFetches(1),
 		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))
 	k := &kafkaReader{r: r, cfg: cfg, opened: make(chan struct{}), wake: make(chan struct{}, 1),
+		turns:    semaphore.NewWeighted(maxCatchingUp),
 		progress: progress{partitions: map[topicPartition]*assignment{}, catchingUp: map[string]bool{}},
 		catchUpOptions: append(slices.Clone(options), kgo.FetchMaxBytes(catchUpBytes),
 			kgo.FetchMaxPartitionBytes(catchUpBytes), kgo.FetchMaxWait(catchUpPoll))}

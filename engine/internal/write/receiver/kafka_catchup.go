@@ -15,8 +15,10 @@ import (
 // record belongs to exactly one of the two, and waits in Kafka, and not in memory.
 
 const (
-	// maxCatchingUp bounds the tenants with a reader of their own. A further tenant holds up its partitions.
+	// maxCatchingUp bounds the readers of tenants that are open at once. Further tenants take turns with them.
 	maxCatchingUp = 16
+	// catchUpTurn is the time from its first record after which such a reader closes, if another one waits.
+	catchUpTurn = time.Second
 	// catchUpBytes bounds the records that such a reader fetches at once.
 	catchUpBytes = 512 << 10
 	// catchUpPoll is the time after which such a reader notices further partitions in which its tenant is behind.
@@ -45,11 +47,10 @@ func (k *kafkaReader) skipsBehind(record *kgo.Record) bool {
 func (k *kafkaReader) leaveBehind(record *kgo.Record) bool {
 	k.progress.mu.Lock()
 	defer k.progress.mu.Unlock()
-	tenantID, readers := orgOf(record), k.progress.catchingUp
-	if !k.r.cfg.MultiTenant || (!readers[tenantID] && len(readers) >= maxCatchingUp) {
+	if !k.r.cfg.MultiTenant {
 		return false
 	}
-	a := k.progress.of(record)
+	tenantID, a := orgOf(record), k.progress.of(record)
 	a.Behind[tenantID] = record.Offset
 	a.pass(record)
 	k.ensureCatchUp(tenantID)
@@ -75,40 +76,61 @@ type backlog struct {
 	at int64 // the tenant's offset in Behind, as that reader has last seen or set it
 }
 
-// catchUp is the reader of one tenant.
+// catchUp is the reader of one tenant, for one turn.
 type catchUp struct {
 	k       *kafkaReader
 	tenant  string
 	client  *kgo.Client
 	reading map[topicPartition]*backlog
+	began   time.Time // when it took its first record
+	hasLeft bool      // it has ended its turn at a refused record, and must take no later one
 }
 
 // catchUp reads the records of a tenant until it has not been behind for a while, or ctx ends.
 func (k *kafkaReader) catchUp(ctx context.Context, tenantID string) {
 	k.r.log.Warn("a tenant is over a limit, so its records wait in Kafka while other tenants go on", "tenant", tenantID)
-	c := &catchUp{k: k, tenant: tenantID, reading: map[topicPartition]*backlog{}}
-	for c.client == nil {
-		var err error
-		c.client, err = kgo.NewClient(k.catchUpOptions...)
-		if err != nil {
-			k.r.log.Error("cannot read the waiting records of a tenant; retrying", "tenant", tenantID, "error", err)
-			if clock.Sleep(ctx, commitInterval) != nil {
-				return
-			}
+	for isBehind := true; isBehind && ctx.Err() == nil; {
+		k.wantTurns.Add(1)
+		if k.turns.Acquire(ctx, 1) == nil {
+			c := &catchUp{k: k, tenant: tenantID, reading: map[topicPartition]*backlog{}}
+			isBehind = c.run(ctx)
+			k.turns.Release(1)
 		}
+		k.wantTurns.Add(-1)
+	}
+}
+
+// run reads for one turn. It returns false if it has given up the tenant.
+func (c *catchUp) run(ctx context.Context) (isBehind bool) {
+	var err error
+	c.client, err = kgo.NewClient(c.k.catchUpOptions...)
+	if err != nil {
+		c.k.r.log.Error("cannot read the waiting records of a tenant; retrying", "tenant", c.tenant, "error", err)
+		_ = clock.Sleep(ctx, commitInterval) // the caller checks ctx
+		return true
 	}
 	defer c.client.Close()
-	for busy := time.Now(); ctx.Err() == nil && c.follow(time.Since(busy) >= catchUpLinger); {
+	for busy := time.Now(); ctx.Err() == nil && !c.hasLeft && !c.isTurnOver(); {
+		if !c.follow(c.othersWait() || time.Since(busy) >= catchUpLinger) {
+			return false
+		}
 		if len(c.reading) > 0 {
 			busy = time.Now()
 		}
 		poll, cancel := context.WithTimeout(ctx, catchUpPoll)
 		fetches := c.client.PollFetches(poll)
 		cancel()
-		k.logErrors(fetches)
+		c.k.logErrors(fetches)
 		fetches.EachPartition(c.reportExpired)
 		fetches.EachRecord(func(record *kgo.Record) { c.take(ctx, record) })
 	}
+	return true
+}
+
+func (c *catchUp) othersWait() bool { return c.k.wantTurns.Load() > maxCatchingUp }
+
+func (c *catchUp) isTurnOver() bool {
+	return c.othersWait() && !c.began.IsZero() && time.Since(c.began) >= catchUpTurn
 }
 
 // follow makes the client read the partitions in which the tenant is behind. With mayEnd, it gives up the tenant and
@@ -176,10 +198,17 @@ func (c *catchUp) take(ctx context.Context, record *kgo.Record) {
 		}
 		return b == nil
 	}
-	if ctx.Err() != nil || isObsolete() {
+	if ctx.Err() != nil || c.hasLeft || isObsolete() {
 		return
 	}
-	if orgOf(record) == c.tenant && c.k.store(ctx, record, func(error) bool { return isObsolete() }) != nil {
+	if c.began.IsZero() {
+		c.began = time.Now()
+	}
+	leaves := func(error) bool {
+		c.hasLeft = c.isTurnOver()
+		return c.hasLeft || isObsolete()
+	}
+	if orgOf(record) == c.tenant && c.k.store(ctx, record, leaves) != nil {
 		return
 	}
 	p.mu.Lock()

@@ -25,6 +25,7 @@ type sharedTopic struct {
 	cfg      KafkaConfig
 	producer *kgo.Client
 	random   *rand.Rand
+	tenants  []string
 	sent     []*kgo.Record
 	changed  chan struct{}
 
@@ -42,6 +43,7 @@ func newSharedTopic(t *testing.T, seed uint64) *sharedTopic {
 	s := &sharedTopic{t: t, cfg: KafkaConfig{Brokers: cluster.ListenAddrs(), InitialOffset: "earliest"},
 		random: rand.New(rand.NewPCG(seed, 0)), changed: make(chan struct{}, 1), stored: map[string]int{}}
 	s.cfg.SetDefaults()
+	s.tenants = []string{"a", "b", "quiet"}
 	s.producer, err = kgo.NewClient(kgo.SeedBrokers(s.cfg.Brokers...), kgo.DefaultProduceTopic("otlp_spans"),
 		kgo.RecordPartitioner(kgo.ManualPartitioner()))
 	if err != nil {
@@ -54,7 +56,7 @@ func newSharedTopic(t *testing.T, seed uint64) *sharedTopic {
 func (s *sharedTopic) produce(n int) {
 	first := len(s.sent)
 	for range n {
-		tenantID := []string{"a", "b", "quiet"}[s.random.IntN(3)]
+		tenantID := s.tenants[s.random.IntN(len(s.tenants))]
 		s.sent = append(s.sent, &kgo.Record{Value: fmt.Append(nil, tenantID, " ", len(s.sent)),
 			Partition: s.random.Int32N(2), Headers: []kgo.RecordHeader{{Key: "X-Scope-OrgID", Value: []byte(tenantID)}}})
 	}
@@ -135,6 +137,33 @@ func TestATenantOverItsLimitHoldsUpNoOther(t *testing.T) {
 						record.Value, record.Offset, n, commit.At, commit.Metadata)
 				}
 			}
+		}
+	}
+}
+
+// More tenants are over their limits than there are readers for them. The others go on, and so does each tenant whose
+// limit is lifted, while enough tenants remain to keep all readers busy.
+func TestManyTenantsOverTheirLimitsTakeTurns(t *testing.T) {
+	s, limits := newSharedTopic(t, 0), map[string]int{}
+	for i := range 2 * maxCatchingUp {
+		s.tenants, limits[fmt.Sprint(i)] = append(s.tenants, fmt.Sprint(i)), 1
+	}
+	s.limit(limits)
+	startReceiver(t, Config{Endpoints: []Endpoint{}, Kafka: &s.cfg, MultiTenant: true}, s.push)
+	s.produce(600)
+	s.await(t)
+	for i := range maxCatchingUp {
+		delete(limits, fmt.Sprint(i))
+	}
+	s.limit(limits)
+	s.await(t)
+	s.limit(nil)
+	s.await(t)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for value, n := range s.stored {
+		if n != 1 {
+			t.Errorf("the record %q was stored %d times", value, n)
 		}
 	}
 }
