@@ -41,3 +41,27 @@ tests:
             exp_annotations:
               summary: "Kafka has deleted records of partition 2 that were in no block. The retention of the topic is too short for the backlog."
               command: ringctl partitions --lag
+
+  - name: a broker restarts, and from the twentieth minute one process has both findings about the topic
+    interval: 1m
+    input_series:
+      - {series: 'tempod_risk{kind="kafka-topic",instance="a"}', values: '0 1x4 0x13 1x30'}
+      - {series: 'tempod_risk{kind="kafka-retention",instance="a"}', values: '0x19 1x30'}
+      - {series: 'tempod_risk{kind="other",instance="a"}', values: '1x50'}
+    alert_rule_test:
+      - {eval_time: 19m, alertname: TempodKafkaRetentionShort}
+      - eval_time: 22m
+        alertname: TempodKafkaRetentionShort
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: The retention of the Kafka topic is about to delete spans that are in no block.
+              command: ringctl doctor --rule kafka-retention
+      - {eval_time: 5m, alertname: TempodKafkaTopicUnsafe}
+      - eval_time: 40m
+        alertname: TempodKafkaTopicUnsafe
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: The Kafka topic can lose acknowledged spans, or tempod refuses to use it.
+              command: ringctl doctor --rule kafka-topic

@@ -40,3 +40,19 @@ groups:
         annotations:
           summary: "Records of partition {{ $labels.partition }} could not be decoded. The log of the block-builders has their offsets."
           command: ringctl partitions --lag
+
+      - alert: TempodKafkaRetentionShort
+        expr: max(tempod_risk{kind="kafka-retention"}) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: The retention of the Kafka topic is about to delete spans that are in no block.
+          command: ringctl doctor --rule kafka-retention
+
+      - alert: TempodKafkaTopicUnsafe
+        expr: max(tempod_risk{kind="kafka-topic"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The Kafka topic can lose acknowledged spans, or tempod refuses to use it.
+          command: ringctl doctor --rule kafka-topic
