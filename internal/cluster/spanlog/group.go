@@ -24,6 +24,8 @@ const memberTimeout = 30 * time.Second
 type GroupConfig struct {
 	Group  string
 	Member string // unique in the group, and the same after a restart
+	// Former is the group in which release 0.7.0 has done the same work, or empty. See former_group.go.
+	Former string
 	// Since selects the first record to read in a partition without a committed offset.
 	Since time.Time
 	// Active reports whether this member takes partitions. Nil: always.
@@ -43,12 +45,16 @@ type Group struct {
 	kafka     *kgo.Client
 	active    atomic.Bool // as last told to the group
 	recreated int64       // of the client at the last Poll
+
+	awaitsFormer    atomic.Bool
+	formerCheckedAt time.Time
 }
 
 // Join returns a member of a consumer group. Close it at the end.
 func (c *Client) Join(cfg GroupConfig) (*Group, error) {
 	g := &Group{client: c, cfg: cfg, recreated: c.recreated.Load()}
 	g.active.Store(true)
+	g.awaitsFormer.Store(cfg.Former != "")
 	kafka, err := kgo.NewClient(append(c.options[:len(c.options):len(c.options)],
 		kgo.ConsumerGroup(cfg.Group), kgo.ConsumeTopics(c.cfg.Topic), kgo.InstanceID(cfg.Member), kgo.SessionTimeout(memberTimeout), kgo.Balancers(balancer{kgo.CooperativeStickyBalancer(), g}),
 		kgo.ConsumeResetOffset(g.since()), kgo.AdjustFetchOffsetsFn(g.startOffsets), kgo.DisableAutoCommit(), kgo.BlockRebalanceOnPoll(),
@@ -63,7 +69,7 @@ func (c *Client) Join(cfg GroupConfig) (*Group, error) {
 }
 
 func (g *Group) isActive() bool {
-	return g.client.isAdmitted() && (g.cfg.Active == nil || g.cfg.Active())
+	return g.client.isAdmitted() && !g.awaitsFormer.Load() && (g.cfg.Active == nil || g.cfg.Active())
 }
 
 func (g *Group) since() kgo.Offset { return kgo.NewOffset().AfterMilli(g.cfg.Since.UnixMilli()) }
@@ -83,7 +89,15 @@ func (g *Group) startOffsets(ctx context.Context, offsets map[string]map[int32]k
 	if err != nil {
 		return nil, fmt.Errorf("kafka: start of group %s: %w", g.cfg.Group, err)
 	}
+	former, err := g.formerOffsets(ctx)
+	if err != nil {
+		return nil, err
+	}
 	for p, at := range partitions {
+		if offset, ok := former[p]; ok && at == g.since() {
+			partitions[p] = kgo.NewOffset().At(offset)
+			continue
+		}
 		end, _ := ends.Lookup(g.client.cfg.Topic, p)
 		if start, ok := starts.Lookup(g.client.cfg.Topic, p); ok && at == g.since() && cmp.Or(end.Err, start.Err) == nil {
 			partitions[p] = kgo.NewOffset().At(min(start.Offset, end.Offset))
@@ -157,6 +171,9 @@ func (g *Group) Poll(ctx context.Context) ([]Entry, error) {
 		g.recreated = n
 		g.kafka.PurgeTopicsFromClient(g.client.cfg.Topic)
 		g.kafka.AddConsumeTopics(g.client.cfg.Topic)
+	}
+	if err := g.checkFormer(ctx); err != nil {
+		return nil, err
 	}
 	if active := g.isActive(); active != g.active.Load() {
 		g.kafka.ForceRebalance()

@@ -18,16 +18,20 @@ type member struct {
 	*Group
 	name   string
 	active atomic.Bool
+	stop   func()
 
 	mu   sync.Mutex
 	next map[int32]int64
 	read map[string]int // values and how often they were read
 }
 
-func join(t *testing.T, c *Client, name string) *member {
+func join(t *testing.T, c *Client, name string) *member { return joinGroup(t, c, name, t.Name(), "") }
+
+func joinGroup(t *testing.T, c *Client, name, group, former string) *member {
 	m := &member{name: name, next: map[int32]int64{}, read: map[string]int{}}
 	m.active.Store(true)
-	g, err := c.Join(GroupConfig{Group: t.Name(), Member: name, Since: time.Now().Add(-time.Hour), Active: m.active.Load,
+	g, err := c.Join(GroupConfig{Group: group, Former: former, Member: name, Since: time.Now().Add(-time.Hour),
+		Active: m.active.Load,
 		Assigned: func(ends map[int32]int64) {
 			if len(ends) == 0 {
 				t.Errorf("%s: partitions without ends", name)
@@ -65,7 +69,8 @@ func join(t *testing.T, c *Client, name string) *member {
 			m.mu.Unlock()
 		}
 	})
-	t.Cleanup(func() { stop(); running.Wait(); g.Close() })
+	m.stop = sync.OnceFunc(func() { stop(); running.Wait(); g.Close() })
+	t.Cleanup(m.stop)
 	return m
 }
 

@@ -75,6 +75,9 @@ func (e *Engine) generatorGroup() (join func() (generator.SpanLog, error), err e
 	}
 	c := spanlog.GroupConfig{Group: e.cfg.Ingest.Kafka.GeneratorGroup(), Member: e.cfg.Instance.ID,
 		Assigned: e.generator.Assigned, Release: e.generator.Release}
+	if e.cfg.Ingest.Kafka.ConsumerGroup == "" {
+		c.Former = generator.Group
+	}
 	if e.cfg.Generator.RingMode == config.RingModeGenerator {
 		owned, err := e.rings.OwnPartition(config.RingGenerators, nil, nil)
 		if err != nil {
