@@ -1,10 +1,14 @@
 package robustness
 
 import (
+	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
+	"fmt"
 	"net"
 	"net/netip"
+	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -208,6 +212,7 @@ func (w *world) acceptKafkaLosses() {
 	if n == nil {
 		return
 	}
+	w.ask(n, n.process, w.countOld())
 	var list *traceapi.LossList
 	var err error
 	w.call(n, httpPort, func(api *traceclient.Client) { list, err = api.Losses(w.ctx) })
@@ -234,6 +239,35 @@ func (w *world) acceptKafkaLosses() {
 	w.kafka.mayHaveLost = false
 	w.reassess()
 	w.sleep(time.Until(w.promises.from[queries]))
+}
+
+// countOld counts only the spans whose timestamps are long before any record was written.
+func (w *world) countOld() query {
+	end := w.began.Add(-time.Hour).Truncate(time.Hour)
+	params := url.Values{"q": {"{} | count_over_time()"}, "start": {fmt.Sprint(end.Add(-retention).Unix())},
+		"end": {fmt.Sprint(end.Unix())}}
+	run := func(ctx context.Context, api *traceclient.Client) (map[string]int, error) {
+		var result struct {
+			Status string
+			Series []struct{ Value float64 }
+		}
+		body, missing, err := api.Query(ctx, "/api/metrics/query", params)
+		if err = cmp.Or(err, json.Unmarshal(body, &result)); err == nil && (missing != "" || result.Status == "PARTIAL") {
+			err = errors.New("the result is partial")
+		}
+		got := map[string]int{}
+		for _, s := range result.Series {
+			got["the old ones"] += int(s.Value)
+		}
+		return got, err
+	}
+	group := func(s *span) string {
+		if s.start.Before(end) {
+			return "the old ones"
+		}
+		return ""
+	}
+	return query{what: "a count of old spans", run: run, group: group, required: (*span).required}
 }
 
 // loseRecords lets results lack the spans that were sent in the time of a loss, unless queries find them in the bucket.
