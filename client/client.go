@@ -36,7 +36,7 @@ func New(cfg Config) (*Client, error) {
 		return nil, model.Fail(model.CodeUsage, "configure client", "", "%w", err)
 	}
 	cfg.setDefaults()
-	n := &transport.Network{Label: cfg.Label, TLS: cfg.TLS, Timeout: cfg.Timeout, Tunnel: cfg.Dial, Now: cfg.Now}
+	n := &transport.Network{Label: cfg.Label, TLS: cfg.outgoing(), Timeout: cfg.Timeout, Tunnel: cfg.Dial, Now: cfg.Now}
 	c := &Client{cfg: cfg, net: n}
 	c.leases = &leases.Finder{Net: n, URL: cfg.LeaseStore}
 	c.prober = &probe.Prober{Net: n, Leases: c.leases, Product: cfg.Product,
@@ -81,7 +81,7 @@ func (c *Client) connect() {
 	if platform := cmp.Or(cfg.Platform, cfg.Pods); platform != nil {
 		c.usePlatform(platform)
 	}
-	c.net.HTTP = cmp.Or(cfg.HTTPClient, transport.NewHTTPClient(cfg.TLS, cfg.Timeout, httpTunnel))
+	c.net.HTTP = cmp.Or(cfg.HTTPClient, transport.NewHTTPClient(c.net.TLS, cfg.Timeout, httpTunnel))
 }
 
 // usePlatform reads from a platform whatever it offers.

@@ -15,6 +15,7 @@ import (
 	"github.com/ringctl/ringctl/client/internal/probe"
 	"github.com/ringctl/ringctl/client/internal/transport"
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/support/security"
 )
 
 // DefaultSeed is the address used without configured seeds.
@@ -92,6 +93,9 @@ type Config struct {
 	Label string
 	// TLS turns on TLS for gossip; nil is plain TCP.
 	TLS *tls.Config
+	// ReloadTLS reads the certificates of TLS again, so that a client outlasts their renewal. The client calls it before
+	// a connection, at most every five seconds. After an error, the previous certificates remain in use. It may be nil.
+	ReloadTLS func() (*tls.Config, error)
 	// Timeout bounds each exchange with one node; zero is 10 s.
 	Timeout time.Duration
 	// Product selects the defaults of a product, see [model.Products]; "" detects it.
@@ -155,13 +159,16 @@ func (cfg *Config) validateServer() error {
 	return nil
 }
 
+// outgoing returns the source of the TLS configuration, or nil for plain connections.
+func (cfg *Config) outgoing() security.Outgoing { return security.Reloading(cfg.TLS, cfg.ReloadTLS) }
+
 // server returns the etcd or Consul that the configuration selects; nil if it selects none.
 func (cfg *Config) server() *transport.KVServer {
 	switch {
 	case cfg.Consul != "":
-		return new(transport.NewKVServer("consul", []string{cfg.Consul}, cfg.TLS))
+		return new(transport.NewKVServer("consul", []string{cfg.Consul}, cfg.outgoing()))
 	case len(cfg.Etcd) > 0:
-		return new(transport.NewKVServer("etcd", cfg.Etcd, cfg.TLS))
+		return new(transport.NewKVServer("etcd", cfg.Etcd, cfg.outgoing()))
 	}
 	return nil
 }

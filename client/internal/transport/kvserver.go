@@ -3,7 +3,6 @@ package transport
 import (
 	"cmp"
 	"context"
-	"crypto/tls"
 	"fmt"
 	"log/slog"
 	"os"
@@ -22,13 +21,13 @@ type KVServer struct {
 	Kind   string   // "etcd" or "consul"
 	Addrs  []string // host:port
 	Secure bool
-	TLS    *tls.Config // used if Secure; nil is the default
+	TLS    security.Outgoing // used if Secure; nil is the default
 	// Anonymous withholds the credentials from a server that the user has not named.
 	Anonymous bool
 }
 
 // NewKVServer takes addresses with or without a scheme. Without one, a TLS configuration selects https.
-func NewKVServer(kind string, addrs []string, conf *tls.Config) KVServer {
+func NewKVServer(kind string, addrs []string, conf security.Outgoing) KVServer {
 	s := KVServer{Kind: kind, TLS: conf}
 	for _, addr := range addrs {
 		addr, plain := strings.CutPrefix(addr, "http://")
@@ -99,7 +98,7 @@ func (s KVServer) Update(ctx context.Context, key string, f func([]byte) ([]byte
 func (s KVServer) openConsul(timeout time.Duration) (session, error) {
 	cfg := consulkv.DefaultConfig()
 	cfg.Host, cfg.ConsistentReads, cfg.HTTPClientTimeout = s.urls()[0], true, timeout
-	cfg.TLS = security.Fixed(s.TLS)
+	cfg.TLS = s.TLS
 	cfg.ACLToken = s.getenv("CONSUL_HTTP_TOKEN")
 	if s.Anonymous {
 		cfg.ACLToken = "anonymous" // without a token, Consul's client reads the variables itself
@@ -120,7 +119,7 @@ func (s KVServer) openEtcd(timeout time.Duration) (session, error) {
 	cfg.CAPath, cfg.CertPath, cfg.KeyPath = s.getenv("ETCDCTL_CACERT"), s.getenv("ETCDCTL_CERT"),
 		s.getenv("ETCDCTL_KEY")
 	if s.Secure {
-		cfg.TLS, cfg.TLSEnabled = security.Fixed(s.TLS), s.TLS == nil || cfg.CAPath != "" || cfg.CertPath != ""
+		cfg.TLS, cfg.TLSEnabled = s.TLS, s.TLS == nil || cfg.CAPath != "" || cfg.CertPath != ""
 	}
 	cfg.Username, cfg.Password, _ = strings.Cut(s.getenv("ETCDCTL_USER"), ":")
 	cfg.Password = cmp.Or(s.getenv("ETCDCTL_PASSWORD"), cfg.Password)

@@ -4,7 +4,6 @@ package transport
 
 import (
 	"context"
-	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -20,6 +19,7 @@ import (
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 	"github.com/ringctl/ringctl/internal/support/naming"
+	"github.com/ringctl/ringctl/internal/support/security"
 )
 
 const (
@@ -36,7 +36,7 @@ const (
 type Network struct {
 	// Label and TLS are the settings of gossip.
 	Label string
-	TLS   *tls.Config
+	TLS   security.Outgoing
 	// Timeout bounds each exchange with one process.
 	Timeout time.Duration
 	// Tunnel replaces the network dialer; nil if the cluster is reached directly.
@@ -56,19 +56,19 @@ var passes sync.Map
 type passKey struct{ label, hostPort string }
 
 // NewHTTPClient returns a client that connects through a tunnel or, if that is nil, as the environment says.
-func NewHTTPClient(conf *tls.Config, timeout time.Duration,
+func NewHTTPClient(conf security.Outgoing, timeout time.Duration,
 	tunnel func(context.Context, string) (net.Conn, error)) *http.Client {
-	t := &http.Transport{TLSClientConfig: conf, Proxy: http.ProxyFromEnvironment, DisableKeepAlives: true}
+	t := &http.Transport{Proxy: http.ProxyFromEnvironment, DisableKeepAlives: true}
 	if tunnel != nil {
 		t.Proxy = nil
 		t.DialContext = func(ctx context.Context, _, addr string) (net.Conn, error) { return tunnel(ctx, addr) }
 	}
-	return &http.Client{Timeout: timeout, Transport: t}
+	return &http.Client{Timeout: timeout, Transport: conf.Transport(t)}
 }
 
 // Gossip returns a dialer for gossip ports whose exchanges take at most limit, and at most the configured timeout.
 func (n *Network) Gossip(limit time.Duration) gossip.Dialer {
-	return gossip.Dialer{Label: n.Label, TLS: n.TLS, Timeout: min(limit, n.Timeout), Dial: n.Tunnel}
+	return gossip.Dialer{Label: n.Label, TLS: n.TLS.Current(), Timeout: min(limit, n.Timeout), Dial: n.Tunnel}
 }
 
 // Dial connects to an address of the cluster.

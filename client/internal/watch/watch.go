@@ -158,7 +158,7 @@ func (w *Watcher) watchAsGuest(ctx context.Context, yield func(*model.Snapshot, 
 		return err
 	}
 	dialer := w.Join.Net.Gossip(transport.ExchangeTimeout)
-	cfg := gossip.GuestConfig{Seeds: seeds, Label: dialer.Label, TLS: dialer.TLS, Timeout: dialer.Timeout}
+	cfg := gossip.GuestConfig{Seeds: seeds, Label: dialer.Label, TLS: w.Join.Net.TLS, Timeout: dialer.Timeout}
 	cfg.Codecs = []gossip.Codec{gossipkv.RingCodec{}}
 	cfg.BindAddr = localAddr(ctx, seeds)
 	cfg.AdvertiseAddr = cfg.BindAddr

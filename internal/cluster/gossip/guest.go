@@ -3,7 +3,6 @@ package gossip
 import (
 	"bytes"
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -17,6 +16,7 @@ import (
 	"github.com/hashicorp/memberlist"
 
 	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
+	"github.com/ringctl/ringctl/internal/support/security"
 )
 
 // GuestConfig holds the addresses of a cluster and of the guest.
@@ -24,13 +24,13 @@ type GuestConfig struct {
 	Name          string   // "": ringctl-<host>-<random>; never reuse one
 	Seeds         []string // see Resolve
 	Label         string
-	TLS           *tls.Config   // needs a certificate: nodes connect to the guest
-	BindAddr      string        // "": every interface
-	BindPort      int           // 0: any free port
-	AdvertiseAddr string        // "": derived from BindAddr
-	AdvertisePort int           // 0: the bound port
-	Timeout       time.Duration // for each exchange while joining; 0: 5 s
-	Buffer        int           // capacity of the event channel; 0: 4096
+	TLS           security.Outgoing // needs a certificate: nodes connect to the guest
+	BindAddr      string            // "": every interface
+	BindPort      int               // 0: any free port
+	AdvertiseAddr string            // "": derived from BindAddr
+	AdvertisePort int               // 0: the bound port
+	Timeout       time.Duration     // for each exchange while joining; 0: 5 s
+	Buffer        int               // capacity of the event channel; 0: 4096
 	// Codecs decode the values that have heartbeats. With them the guest reads short heartbeats, and reports them as whole
 	// ones. Without them all nodes send whole heartbeats while the guest is a member, which is several times the traffic.
 	Codecs []Codec
@@ -86,7 +86,7 @@ func joinAsGuest(ctx context.Context, cfg GuestConfig, log *slog.Logger, nw Netw
 		return nil, fmt.Errorf("join as guest: %w", err)
 	}
 	g := &Guest{name: conf.NodeName, duplicates: newDuplicateFilter(), events: make(chan Event, conf.ProcessedMessagesQueueSize)}
-	t, err := newTransport(conf, nil, func() *tls.Config { return cfg.TLS }, nw, log, newTransportMetrics(nil))
+	t, err := newTransport(conf, nil, cfg.TLS.Current, nw, log, newTransportMetrics(nil))
 	if err != nil {
 		return nil, fmt.Errorf("join as guest: %w", err)
 	}
@@ -120,7 +120,7 @@ func joinAsGuest(ctx context.Context, cfg GuestConfig, log *slog.Logger, nw Netw
 
 func guestSettings(cfg GuestConfig) (Config, error) {
 	c := DefaultConfig()
-	if t := cfg.TLS; t != nil && len(t.Certificates) == 0 && t.GetCertificate == nil {
+	if t := cfg.TLS.Current(); t != nil && len(t.Certificates) == 0 && t.GetCertificate == nil {
 		return c, fmt.Errorf("%w: they connect over TLS, and no certificate is configured", ErrUnreachable)
 	}
 	c.ClusterLabel, c.AllowUnlabelled = cfg.Label, true

@@ -1,12 +1,14 @@
 package security
 
 import (
+	"bytes"
 	"context"
 	"crypto/tls"
 	"fmt"
 	"log/slog"
 	"net"
 	"net/http"
+	"slices"
 	"sync"
 	"time"
 
@@ -59,12 +61,38 @@ func (s *Source) outgoing(derive func(nodes *tls.Config) *tls.Config) Outgoing {
 	}
 }
 
-// Fixed returns a configuration that never changes, or nil if conf is nil.
-func Fixed(conf *tls.Config) Outgoing {
+// Reloading returns conf, and later what reload returns, if that has other certificates. While reload fails, the
+// previous ones remain in use. The result is nil if conf is nil, and never changes if reload is nil.
+func Reloading(conf *tls.Config, reload func() (*tls.Config, error)) Outgoing {
 	if conf == nil {
 		return nil
 	}
-	return func() *tls.Config { return conf }
+	var mu sync.Mutex
+	checked := time.Now()
+	return func() *tls.Config {
+		mu.Lock()
+		defer mu.Unlock()
+		if reload != nil && time.Since(checked) >= checkInterval {
+			if next, err := reload(); err == nil && next != nil && !sameCertificates(conf, next) {
+				conf = next
+			}
+			checked = time.Now()
+		}
+		return conf
+	}
+}
+
+func sameCertificates(a, b *tls.Config) bool {
+	sameChain := func(a, b tls.Certificate) bool { return slices.EqualFunc(a.Certificate, b.Certificate, bytes.Equal) }
+	return a.RootCAs.Equal(b.RootCAs) && slices.EqualFunc(a.Certificates, b.Certificates, sameChain)
+}
+
+// Current returns the configuration, or nil if o is nil.
+func (o Outgoing) Current() *tls.Config {
+	if o == nil {
+		return nil
+	}
+	return o()
 }
 
 // Dialer returns a function that opens connections with d. They are plain if o is nil.

@@ -3,6 +3,7 @@ package security
 import (
 	"context"
 	"crypto/tls"
+	"io"
 	"log/slog"
 	"net"
 	"net/http"
@@ -10,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"testing/synctest"
 	"time"
 )
 
@@ -83,4 +85,25 @@ func TestOutgoingConnectionsFollowTheAuthorities(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestReloadingKeepsAConfigurationUntilItsCertificatesChange(t *testing.T) {
+	load := func(c Config) *tls.Config { return open(t, c).Nodes() }
+	files := certificates(t, t.TempDir())
+	first, same, renewed := load(files), load(files), load(certificates(t, t.TempDir()))
+	synctest.Test(t, func(t *testing.T) {
+		var next *tls.Config
+		var err error
+		current := Reloading(first, func() (*tls.Config, error) { return next, err })
+		for i, step := range []struct {
+			next, want *tls.Config
+			err        error
+		}{{same, first, nil}, {nil, first, io.EOF}, {renewed, renewed, nil}, {nil, renewed, io.EOF}} {
+			next, err = step.next, step.err
+			time.Sleep(checkInterval)
+			if current() != step.want {
+				t.Errorf("step %d: got another configuration", i)
+			}
+		}
+	})
 }

@@ -50,6 +50,12 @@ func (c *Connection) Config(ctx context.Context) (client.Config, error) {
 	if cfg.TLS, err = c.loadTLS(ctx, cfg.Platform); err != nil {
 		return cfg, UsageError("%w", err)
 	}
+	platform := cfg.Platform
+	cfg.ReloadTLS = func() (*tls.Config, error) {
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), reloadTimeout)
+		defer cancel()
+		return c.loadTLS(ctx, platform)
+	}
 	if p, ok := cfg.Platform.(interface{ UseOwnTLS() }); ok && cfg.TLS != nil {
 		p.UseOwnTLS()
 	}
@@ -153,6 +159,9 @@ func (c *Connection) Platform() (client.Platform, error) {
 	}
 	return nil, nil
 }
+
+// reloadTimeout bounds the time for which connections wait for a Secret with renewed certificates.
+const reloadTimeout = time.Second
 
 // loadTLS reads the certificates from files, or from a Secret of the platform.
 func (c *Connection) loadTLS(ctx context.Context, platform client.Platform) (*tls.Config, error) {
