@@ -13,15 +13,15 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/columnar"
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
 	"github.com/ringctl/ringctl/engine/internal/storage/sharedbucket"
-	"github.com/ringctl/ringctl/internal/spans/tenant"
 )
 
 // The test reads each block that reaches the bucket. It needs the spans of a block to know what the loss of the block
 // destroys, and which spans a lost disk cannot have destroyed.
 
 type storedBlock struct {
-	id    block.ID
-	spans []*span
+	tenant string
+	id     block.ID
+	spans  []*span
 }
 
 // newBucket returns an empty bucket for the traces.
@@ -30,23 +30,23 @@ func (w *world) newBucket() *store {
 	w.blocks = nil
 	s.written = func(name string) {
 		path := strings.Split(name, "/")
-		if len(path) == 3 && path[0] == tenant.Default && path[2] == "meta.tempod.json" {
-			w.inTurn(func() { w.noteBlock(s, path[1]) })
+		if len(path) == 3 && slices.Contains(w.layout.tenantIDs(), path[0]) && path[2] == "meta.tempod.json" {
+			w.inTurn(func() { w.noteBlock(s, path[0], path[1]) })
 		}
 	}
 	return s
 }
 
-func (w *world) noteBlock(s *store, id block.ID) {
+func (w *world) noteBlock(s *store, tenant string, id block.ID) {
 	if s != w.stores["traces"] || slices.ContainsFunc(w.blocks, func(b storedBlock) bool { return b.id == id }) {
 		return
 	}
-	meta, ids, err := readSpanIDs(context.WithoutCancel(w.ctx), s, id)
+	meta, ids, err := readSpanIDs(context.WithoutCancel(w.ctx), s, tenant, id)
 	if err != nil {
 		w.note("  block %s cannot be read: %v", id, err)
 		return
 	}
-	b := storedBlock{id: id}
+	b := storedBlock{tenant: tenant, id: id}
 	for _, s := range w.model.spans {
 		if ids[s.id] {
 			b.spans = append(b.spans, s)
@@ -64,8 +64,8 @@ func (w *world) noteBlock(s *store, id block.ID) {
 	}
 }
 
-func readSpanIDs(ctx context.Context, s *store, id block.ID) (*block.Meta, map[[8]byte]bool, error) {
-	b, err := block.Open(ctx, sharedbucket.Wrap(s, true), tenant.Default, id, block.OpenOptions{})
+func readSpanIDs(ctx context.Context, s *store, tenant string, id block.ID) (*block.Meta, map[[8]byte]bool, error) {
+	b, err := block.Open(ctx, sharedbucket.Wrap(s, true), tenant, id, block.OpenOptions{})
 	if err != nil {
 		return nil, nil, err
 	}
@@ -93,7 +93,7 @@ func readSpanIDs(ctx context.Context, s *store, id block.ID) (*block.Meta, map[[
 func (w *world) loseBlock(s step) {
 	traces := sharedbucket.Wrap(w.stores["traces"], true)
 	for _, b := range slices.Backward(w.blocks) {
-		path := block.Path(tenant.Default, b.id)
+		path := block.Path(b.tenant, b.id)
 		_, err := traces.Stat(w.ctx, path+block.MetaName)
 		if err != nil || !slices.ContainsFunc(b.spans, func(sent *span) bool { return sent.name == s[1] }) {
 			continue

@@ -20,11 +20,13 @@ import (
 
 // The conditions of object storage.
 const (
-	bucketUp    = "up"
-	bucketDown  = "down"  // refuses connections
-	bucketHangs = "hangs" // responds when it is up again
-	bucketSlow  = "slow"  // takes seconds, so that crashes interrupt uploads and merges
-	bucketFlaky = "flaky" // loses every fourth request, or its response
+	bucketUp     = "up"
+	bucketDown   = "down"   // refuses connections
+	bucketHangs  = "hangs"  // responds when it is up again
+	bucketSlow   = "slow"   // takes seconds, so that crashes interrupt uploads and merges
+	bucketCrawls = "crawls" // takes two and a half seconds for each request
+	bucketFlaky  = "flaky"  // loses every fourth request, or its response
+	bucketPicky  = "picky"  // fails the uploads of blocks, but takes all other objects
 )
 
 // store holds the objects of one bucket. As a [bucket.Bucket] it is instant and never fails, for the test's own use.
@@ -146,8 +148,11 @@ func (b remoteBucket) call(ctx context.Context, apply func() error) error {
 func (b remoteBucket) travel(ctx context.Context) error {
 	b.host.mu.Lock()
 	delay := 10 * time.Millisecond
-	if b.store.condition == bucketSlow {
+	switch b.store.condition {
+	case bucketSlow:
 		delay = rand.N(time.Second)
+	case bucketCrawls:
+		delay = 1250 * time.Millisecond
 	}
 	b.host.mu.Unlock()
 	if err := clock.Sleep(ctx, delay); err != nil {
@@ -170,6 +175,12 @@ func (b remoteBucket) travel(ctx context.Context) error {
 }
 
 func (b remoteBucket) Put(ctx context.Context, name string, r io.Reader, size int64) error {
+	b.host.mu.Lock()
+	isRefused := b.store.condition == bucketPicky && strings.HasSuffix(name, ".parquet")
+	b.host.mu.Unlock()
+	if isRefused {
+		return b.call(ctx, func() error { return socketError("write", syscall.ECONNRESET) })
+	}
 	return b.call(ctx, func() error { return b.store.Put(ctx, name, r, size) })
 }
 

@@ -1,6 +1,7 @@
 package robustness
 
 import (
+	"cmp"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -22,6 +23,8 @@ const (
 // node is a machine of the cluster, with its name and its address.
 type node struct {
 	name, target, zone string
+	id                 string // in the rings; a successor keeps the name that steps use, but gets another ID
+	isForeign          bool   // it belongs to another cluster
 	ip                 netip.Addr
 	replica, front     bool // it has recent data; it takes the requests of users
 	partition          int  // that it owns; 0 for an ingester
@@ -30,6 +33,8 @@ type node struct {
 	condition string
 	process   *process  // nil unless it is running, stopping or hanging
 	disk      *disk     // nil until it starts
+	snapshot  *disk     // nil until a step takes one
+	hasLeft   bool      // it has shut down normally, and could upload its spans
 	backAt    time.Time // when it last started or stopped hanging
 }
 
@@ -46,15 +51,18 @@ const (
 )
 
 // spareNodes is the number of ingesters that a history can add.
-const spareNodes = 2
+const spareNodes = 3
 
 // partitions is the number of partitions in the shape partitions.
 const partitions = 2
 
+// addressOf returns the address of a machine by its number.
+func addressOf(i int) netip.Addr { return netip.AddrFrom4([4]byte{127, 0, 1, byte(i + 1)}) }
+
 // nodes returns the machines of a layout. The spare ones come last.
 func (l *layout) nodes() (nodes []*node, initial int) {
 	add := func(n node) {
-		n.ip, n.condition = netip.AddrFrom4([4]byte{127, 0, 1, byte(len(nodes) + 1)}), unused
+		n.id, n.ip, n.condition = n.name, addressOf(len(nodes)), unused
 		nodes = append(nodes, &n)
 	}
 	if l.shape != shapeAll {
@@ -65,6 +73,9 @@ func (l *layout) nodes() (nodes []*node, initial int) {
 	if l.kafka {
 		add(node{name: "builder-0", target: "block-builder"})
 		add(node{name: "builder-1", target: "block-builder"})
+	}
+	if l.bothPaths {
+		add(node{name: "store-a-0", target: "live-store", zone: "a"})
 	}
 	initial = len(nodes) + l.replicas
 	if l.shape == shapePartitions {
@@ -88,8 +99,12 @@ func (l *layout) nodes() (nodes []*node, initial int) {
 	return nodes, initial
 }
 
-// retention lets traces pause for a day. Spans that are sent with almost this age pass it during a history.
-const retention = 26 * time.Hour
+// longRetention lets traces pause for a day. Spans that are sent with almost this age pass it during a history.
+const longRetention = 26 * time.Hour
+
+func (l *layout) keepsSpansFor() time.Duration {
+	return cmp.Or(time.Duration(l.retention)*time.Minute, longRetention)
+}
 
 // waits are the settings that decide how soon something happens to a span.
 type waits struct{ cut, poll, keepLocal, keepMerged, settle, heartbeat time.Duration }
@@ -117,7 +132,11 @@ const configTemplate = `
 target: $target
 instance: {id: $name, zone: "$zone"}
 server: {http_listen_address: $ip, grpc_listen_address: $ip, admin_listen_address: ""}
-memberlist: {node_name: $name, bind_addr: [$ip], join_members: [$seeds]}
+memberlist: {node_name: $name, cluster_label: $label, bind_addr: [$ip], join_members: [$seeds], $gossip}
+multitenancy_enabled: $tenants
+overrides: {per_tenant_override_config: "$overrides"}
+shutdown_delay: $delay
+shutdown_handover_timeout: $handover
 tls: {trusted_network: true}
 ring_admin: {token_file: "$token"}
 distributor:
@@ -127,6 +146,7 @@ distributor:
 ingester:
   max_block_duration: $cut
   complete_block_timeout: $keepLocal
+  flush_all_on_shutdown: $flush
   lifecycler:
     unregister_on_shutdown: $unregister
     ring:
@@ -138,7 +158,7 @@ querier: {ring: *ring}
 query_frontend: {metrics_max_duration: 48h}
 metrics_generator: {ring: *ring}
 ingest: {kafka: $kafka}
-live_store: {ring: *ring, max_block_duration: $cut, complete_block_timeout: $keepLocal}
+live_store: {ring: *ring, max_block_duration: $cut, complete_block_timeout: $keepLocal, flush_all_on_shutdown: $flush}
 backend_worker:
   ring: *ring
   compaction: {block_retention: $retention, compacted_block_retention: $keepMerged, remove_copies_after: $settle}
@@ -163,15 +183,26 @@ func (w *world) configuration(n *node) string {
 	if l.autoForget {
 		forgetAfter = 2
 	}
+	label, gossip, delay, handover := "tempod", "", "0s", "0s"
+	if n.isForeign {
+		label = "other"
+	}
+	if l.slowGossip {
+		gossip = "gossip_interval: 1s, gossip_nodes: 2"
+	}
+	if l.handover {
+		delay, handover = "5s", "90s"
+	}
 	var seeds, pairs []string
-	for _, seed := range w.seeds() {
+	for _, seed := range w.seedsOf(n) {
 		seeds = append(seeds, strconv.Quote(seed.address(gossipPort)))
 	}
 	for name, value := range map[string]any{
-		"target": n.target, "name": n.name, "zone": n.zone, "ip": n.ip, "seeds": strings.Join(seeds, ", "),
+		"target": n.target, "name": n.id, "zone": n.zone, "ip": n.ip, "seeds": strings.Join(seeds, ", "),
 		"token": w.tokenFile, "path": path, "unregister": l.unregister, "factor": max(w.factor, 1), "aware": l.zones > 0,
-		"kafka":  kafka,
-		"forget": forgetAfter, "retention": retention, "cut": waits.cut, "poll": waits.poll,
+		"kafka": kafka, "label": label, "gossip": gossip, "tenants": l.tenants, "overrides": w.overridesFile(),
+		"delay": delay, "handover": handover, "flush": !l.noFlush,
+		"forget": forgetAfter, "retention": l.keepsSpansFor(), "cut": waits.cut, "poll": waits.poll,
 		"keepLocal": waits.keepLocal, "keepMerged": waits.keepMerged, "settle": waits.settle, "heartbeat": waits.heartbeat,
 	} {
 		pairs = append(pairs, "$"+name, fmt.Sprint(value))
@@ -179,10 +210,15 @@ func (w *world) configuration(n *node) string {
 	return strings.NewReplacer(pairs...).Replace(configTemplate)
 }
 
-// seeds returns the nodes in join_members.
-func (w *world) seeds() []*node {
-	if w.layout.oneSeed {
+// seedsOf returns the nodes that a node has in join_members.
+func (w *world) seedsOf(n *node) []*node {
+	switch {
+	case n.isForeign:
+		return w.foreign
+	case w.layout.oneSeed:
 		return w.nodes[:1]
+	case w.layout.twoSeeds:
+		return w.nodes[:2]
 	}
 	return w.nodes
 }

@@ -1,6 +1,7 @@
 package robustness
 
 import (
+	"errors"
 	"fmt"
 	"io/fs"
 	"os"
@@ -26,6 +27,18 @@ func (w *world) newDirectory(name string) string {
 	return dir
 }
 
+// fakeReserve creates sparse files in place of the megabytes of noise with which tempod reserves space. Writing the
+// noise at each start would take a tenth of the CPU time of the test.
+func (w *world) fakeReserve(walDir string) {
+	dir := filepath.Join(walDir, "reserve")
+	w.must(os.MkdirAll(dir, 0o700))
+	for i := range 32 {
+		f, err := os.Create(filepath.Join(dir, fmt.Sprint(i, ".tmp")))
+		w.must(err)
+		w.must(errors.Join(f.Truncate(128<<10), f.Close()))
+	}
+}
+
 // destroyDisk takes the disk of a node that is down. The node gets an empty disk if it starts again.
 func (w *world) destroyDisk(n *node) { n.disk = nil }
 
@@ -40,7 +53,7 @@ func (w *world) moveDisk(d *disk) {
 		switch {
 		case err != nil:
 			return err
-		case entry.Name() == "reserve": // megabytes of noise, which tempod writes again
+		case entry.Name() == "reserve": // see fakeReserve
 			return fs.SkipDir
 		case entry.IsDir():
 			return os.MkdirAll(to, 0o700)

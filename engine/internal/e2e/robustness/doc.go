@@ -9,6 +9,7 @@
 //   - model_test.go says which spans a result must have, and which it may have.
 //   - promises_test.go says when a request must succeed, and when the headline must admit a failure.
 //   - steps_test.go lists the steps of a history, and generate_test.go combines them at random.
+//   - faults_test.go shows that the histories find deliberate faults of the product.
 //
 // docs/robustness.md explains how to run the test, and how to study a failure.
 package robustness

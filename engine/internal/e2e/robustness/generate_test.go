@@ -39,6 +39,7 @@ func generate(seed uint64) history {
 	g := &generator{Rand: rand.New(rand.NewPCG(seed, 0))}
 	g.chooseLayout()
 	g.layout.kafka = g.layout.shape == shapePartitions && seed%2 == 0
+	g.layout.tenants = g.chance(2)
 	g.nodes, g.initial = g.layout.nodes()
 	var moves []func(*generator)
 	for _, i := range g.Perm(len(themes))[:1+g.IntN(3)] {
@@ -57,6 +58,8 @@ func generate(seed uint64) history {
 		}
 		choose(g, moves...)(g)
 	}
+	g.add("recover")
+	g.add("wait %s", formatDuration(recoveryTime/2)) // a cluster that has recovered must go on working
 	return g.history
 }
 
@@ -138,12 +141,15 @@ func (g *generator) addNodes(verb string, names []string) {
 
 func (g *generator) export(options string) {
 	g.exports = append(g.exports, fmt.Sprint("e", len(g.exports)+1))
+	if g.layout.tenants {
+		options += " tenant=" + choose(g, g.layout.tenantIDs()...)
+	}
 	g.add("send %s %s", g.lastExport(), options)
 }
 
 // age returns how old new spans are: current, in earlier compaction windows, or almost as old as the retention.
 func (g *generator) age() string {
-	return choose(g, "", "", "age=3h", "age=5h", "age="+formatDuration(retention-8*g.layout.waits().cut))
+	return choose(g, "", "", "age=3h", "age=5h", "age="+formatDuration(longRetention-8*g.layout.waits().cut))
 }
 
 func (g *generator) sendSpans() { g.export(g.age() + choose(g, "", "", "", " await=no")) }
@@ -225,7 +231,7 @@ func (g *generator) splitNetwork() {
 }
 
 func (g *generator) bucketFault() {
-	g.add("bucket %s", choose(g, bucketDown, bucketHangs, bucketSlow, bucketFlaky))
+	g.add("bucket %s", choose(g, bucketDown, bucketHangs, bucketSlow, bucketFlaky, bucketPicky))
 	choose(g, g.pause, g.rest, g.outage)()
 	g.during(func() { g.add("bucket %s", bucketUp) })
 }

@@ -44,22 +44,31 @@ type layout struct {
 	replicas   int  // nodes with recent data
 	zones      int  // 0: no zone awareness
 	factor     int  // of the replicated write path
+	retention  int  // in minutes; 0: [longRetention]
 	unregister bool // an ingester leaves the ring at its shutdown
 	autoForget bool
 	oneSeed    bool // only the first node is in join_members
+	twoSeeds   bool // only the first two nodes are
+	slowGossip bool // gossip has Tempo's settings
+	noFlush    bool // a replica uploads nothing at its shutdown
+	handover   bool // a replica shuts down with the settings of the Helm chart
+	bothPaths  bool // a cluster of ingesters also has one live-store, to which tenants can move
+	tenants    bool // there are several tenants
 	shortWaits bool // blocks are cut, merged and settled in minutes
 	kafka      bool // spans reach the live-stores through Kafka, and two block-builders write the blocks
 	traffic    bool // users keep sending spans between the steps
 }
 
 func (l *layout) numbers() map[string]*int {
-	return map[string]*int{"replicas": &l.replicas, "zones": &l.zones, "factor": &l.factor}
+	return map[string]*int{"replicas": &l.replicas, "zones": &l.zones, "factor": &l.factor, "retention": &l.retention}
 }
 
 func (l *layout) switches() map[string]*bool {
 	return map[string]*bool{
 		"unregister": &l.unregister, "auto-forget": &l.autoForget, "one-seed": &l.oneSeed,
-		"short-waits": &l.shortWaits, "traffic": &l.traffic, "kafka": &l.kafka,
+		"short-waits": &l.shortWaits, "traffic": &l.traffic, "kafka": &l.kafka, "two-seeds": &l.twoSeeds,
+		"slow-gossip": &l.slowGossip, "no-flush": &l.noFlush, "handover": &l.handover, "both-paths": &l.bothPaths,
+		"tenants": &l.tenants,
 	}
 }
 

@@ -15,7 +15,7 @@ import (
 // goes on requiring the spans of the disks that were forgotten or destroyed.
 
 // forgetNode removes a node from all rings. The operator knows that the node is not running, and forces the change.
-func (w *world) forgetNode(n *node) bool { return w.forgetNames([]string{n.name}) }
+func (w *world) forgetNode(n *node) bool { return w.forgetNames([]string{n.id}) }
 
 func (w *world) forgetNames(names []string) bool {
 	w.counts["forgets"]++
@@ -91,5 +91,5 @@ func (w *world) giveUp(step) {
 	}
 	w.promises.wiped, w.promises.needsOperator = nil, false
 	w.reassess()
-	w.sleep(time.Until(w.promises.from[queries]))
+	w.awaitService()
 }

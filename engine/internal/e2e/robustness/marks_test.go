@@ -8,13 +8,13 @@ import (
 )
 
 // administer calls the admin API of a query-frontend, and reports whether that has succeeded.
-func (w *world) administer(call func(*traceclient.Client) error) bool {
+func (w *world) administer(tenant string, call func(*traceclient.Client) error) bool {
 	n := w.users.nextEntrance(w.entrances())
 	if n == nil {
 		return false
 	}
 	var err error
-	w.call(n, httpPort, func(api *traceclient.Client) { err = call(api) })
+	w.callAs(tenant, n, httpPort, func(api *traceclient.Client) { err = call(api) })
 	if err != nil {
 		w.note("  %s: %v", n.name, err)
 	}
@@ -29,7 +29,7 @@ func (w *world) deleteTraces(s step) {
 		t.deleted = true
 		req.TraceIDs = append(req.TraceIDs, t.id.String())
 	}
-	if len(traces) > 0 && w.administer(func(api *traceclient.Client) error {
+	if len(traces) > 0 && w.administer(traces[0].tenant, func(api *traceclient.Client) error {
 		_, err := api.Delete(w.ctx, req)
 		return err
 	}) {
@@ -75,7 +75,7 @@ func (w *world) setPin(s step, pinned bool) {
 	if !pinned {
 		t.pinnedAt = time.Time{}
 	}
-	changed := w.administer(func(api *traceclient.Client) error {
+	changed := w.administer(t.tenant, func(api *traceclient.Client) error {
 		_, err := api.SetPin(w.ctx, t.id, pinned, "an incident")
 		return err
 	})

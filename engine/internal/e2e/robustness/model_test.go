@@ -19,14 +19,16 @@ const (
 // whose export has timed out is allowed: tempod may have stored it or not. A result that is not marked as partial must
 // have all required spans, and none that is forbidden.
 type spanModel struct {
-	poll   time.Duration // of the bucket, after which all processes know of a change
-	spans  []*span
-	traces []*sentTrace
+	poll      time.Duration // of the bucket, after which all processes know of a change
+	retention time.Duration
+	spans     []*span
+	traces    []*sentTrace
 }
 
 type sentTrace struct {
-	id    trace.ID
-	spans []*span
+	tenant string
+	id     trace.ID
+	spans  []*span
 	// deleted says that a deletion was requested. It is certain from hiddenFrom on, unless that is zero.
 	deleted    bool
 	hiddenFrom time.Time
@@ -40,7 +42,12 @@ type span struct {
 	name  string
 	start time.Time
 	made  time.Time // before it was first sent
-	late  bool      // it continues its trace
+	// expires is the end of the retention. That counts from the sending, so a span with an old timestamp must be kept
+	// like any other.
+	expires time.Time
+	// repeatExpires is the same for the last export that has repeated the span. It is zero without such an export.
+	repeatExpires time.Time
+	late          bool // it continues its trace
 	// storedSince is the time from which tempod must have the span. It is zero if tempod may lack the span.
 	storedSince time.Time
 	// uploadedAt is the time at which it first reached the bucket, and zero while it is not there.
@@ -64,8 +71,7 @@ func (s *span) isStored(r request) bool {
 	return !s.storedSince.IsZero() && !s.storedSince.After(r.from) && !s.trace.deleted
 }
 
-// expiredAt counts from the sending, so a span with an old timestamp must be kept like any other.
-func (s *span) expiredAt(t time.Time) bool { return !later(s.start, s.made).Add(retention).After(t) }
+func (s *span) expiredAt(t time.Time) bool { return !later(s.expires, s.repeatExpires).After(t) }
 
 // allowed reports whether a result may have the span. A block expires as a whole, so an expired span is allowed.
 func (s *span) allowed(r request) bool {
@@ -84,7 +90,7 @@ func stored(spans []*span, from time.Time) {
 // lost records that tempod may lack some spans, through no fault of its own.
 func lost(spans []*span) {
 	for _, s := range spans {
-		s.storedSince = time.Time{}
+		s.storedSince, s.repeatExpires = time.Time{}, time.Time{}
 	}
 }
 
@@ -100,16 +106,16 @@ type bounds struct {
 	required, allowed int
 }
 
-// predict groups the spans of the model as a query does. group returns "" for a span that the query does not match.
-func (m *spanModel) predict(r request, required func(*span, request) bool, group func(*span) string) map[string]bounds {
+// predict groups the spans of the model as a query does.
+func (m *spanModel) predict(r request, q query) map[string]bounds {
 	groups := map[string]bounds{}
 	for _, s := range m.spans {
-		key := group(s)
-		if key == "" {
+		key := q.group(s)
+		if key == "" || s.trace.tenant != q.tenant {
 			continue
 		}
 		b := groups[key]
-		if required(s, r) {
+		if q.required(s, r) {
 			b.required++
 		}
 		if s.allowed(r) {

@@ -22,6 +22,7 @@ type network struct {
 	sides    map[netip.Addr]int       // hosts on different sides cannot talk; side 0 talks to all
 	dark     map[netip.Addr]bool      // machines without power, which do not even refuse a connection
 	gossipAt map[netip.Addr]time.Time // gossip for a machine arrives no earlier
+	cuts     map[route]bool           // connections that fail at once, as behind a firewall
 	lastPort uint16
 }
 
@@ -29,7 +30,14 @@ func newNetwork() *network {
 	return &network{
 		changed: make(chan struct{}), ports: map[netip.AddrPort]*listener{},
 		sides: map[netip.Addr]int{}, dark: map[netip.Addr]bool{}, gossipAt: map[netip.Addr]time.Time{},
+		cuts: map[route]bool{},
 	}
+}
+
+// route stands for the connections from one machine to one port of another.
+type route struct {
+	from netip.Addr
+	to   netip.AddrPort
 }
 
 // change applies a fault, and wakes all calls that wait.
@@ -106,14 +114,14 @@ func (h *host) Dial(ctx context.Context, addr string) (net.Conn, error) {
 		h.await(ctx.Done(), time.Time{})
 	}
 	l := h.ports[to]
-	if h.dead || l == nil || l.host.dead || len(l.backlog) == cap(l.backlog) {
+	if h.dead || h.cuts[route{h.ip, to}] || l == nil || l.host.dead || len(l.backlog) == cap(l.backlog) {
 		h.await(ctx.Done(), time.Now().Add(2*latency))
 		return nil, socketError("dial", os.NewSyscallError("connect", syscall.ECONNREFUSED))
 	}
 	h.lastPort++
 	near := &conn{host: h, addr: netip.AddrPortFrom(h.ip, 32768|h.lastPort), signal: make(chan struct{}, 1)}
 	far := &conn{host: l.host, addr: to, signal: make(chan struct{}, 1), peer: near}
-	near.peer = far
+	near.peer, near.route, far.route = far, route{h.ip, to}, route{h.ip, to}
 	l.backlog <- far
 	return near, nil
 }
@@ -162,10 +170,11 @@ func (l *listener) Close() error {
 type conn struct {
 	host            *host
 	addr            netip.AddrPort
+	route           route
 	peer            *conn
 	signal          chan struct{} // wakes the reader
 	incoming        []segment
-	closed          bool
+	closed, isReset bool
 	readBy, writeBy time.Time
 }
 
@@ -185,10 +194,13 @@ func hasPassed(deadline time.Time) bool { return !deadline.IsZero() && !time.Now
 
 // failure returns the error of a call that cannot go on, whatever the other end does.
 func (c *conn) failure(op string, deadline time.Time) error {
+	if c.host.cuts[c.route] {
+		c.isReset, c.peer.isReset = true, true
+	}
 	switch {
 	case c.closed:
 		return socketError(op, net.ErrClosed)
-	case c.host.dead:
+	case c.host.dead || c.isReset:
 		return socketError(op, syscall.ECONNRESET)
 	case hasPassed(deadline):
 		return socketError(op, os.ErrDeadlineExceeded)

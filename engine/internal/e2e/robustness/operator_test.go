@@ -102,7 +102,7 @@ func (w *world) awaitCanStop(n *node) bool {
 	var result *model.StopResult
 	var err error
 	allowed := w.poll(2*time.Minute, func() bool {
-		w.blocking(func() { result, _, err = w.ringctl.CanStop(w.ctx, model.StopRequest{IDs: []string{n.name}}) })
+		w.blocking(func() { result, _, err = w.ringctl.CanStop(w.ctx, model.StopRequest{IDs: []string{n.id}}) })
 		return err == nil && result.OK
 	})
 	switch {
@@ -126,7 +126,7 @@ func (w *world) drain(s step) {
 
 func (w *world) drainNode(n *node) bool {
 	drained := w.apply(w.layout.waits().recent()+recoveryTime, false, func(ctx context.Context) (*client.Plan, error) {
-		return w.ringctl.PlanInstanceDrain(ctx, client.InstanceDrainRequest{ID: n.name})
+		return w.ringctl.PlanInstanceDrain(ctx, client.InstanceDrainRequest{ID: n.id})
 	})
 	if drained {
 		w.note("  %s can stop", n.name)
@@ -135,7 +135,7 @@ func (w *world) drainNode(n *node) bool {
 	}
 	// A drain that stays unfinished would take an ingester from the writes.
 	undone := w.apply(time.Minute, true, func(ctx context.Context) (*client.Plan, error) {
-		return w.ringctl.PlanInstanceDrain(ctx, client.InstanceDrainRequest{ID: n.name, Undo: true})
+		return w.ringctl.PlanInstanceDrain(ctx, client.InstanceDrainRequest{ID: n.id, Undo: true})
 	})
 	if !undone {
 		w.restartNode(n)

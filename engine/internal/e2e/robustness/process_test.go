@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"slices"
 	"testing/synctest"
 	"time"
 
@@ -41,17 +42,20 @@ func (w *world) launch(n *node) {
 	cfg := config.Default(config.TargetAll, n.disk.dir)
 	w.must(config.Parse(&cfg, []byte(w.configuration(n))))
 	w.must(cfg.Validate())
+	w.fakeReserve(cfg.Storage.Trace.WAL.Path)
 	w.network.change(func() { delete(w.network.dark, n.ip) })
 
 	p := &process{host: &host{network: w.network, ip: n.ip}, ended: make(chan struct{})}
 	cfg.Ingest.Kafka.Network = p.host
 	ctx, terminate := context.WithCancel(virtual.WithEnvironment(w.ctx, environment{p.host, w.stores}))
 	p.terminate = terminate
-	n.process, n.factor, n.backAt = p, w.factor, time.Now()
-	w.setCondition(n, running)
+	n.process, n.factor, n.backAt, n.hasLeft = p, w.factor, time.Now(), false
+	if !n.isForeign {
+		w.setCondition(n, running)
+	}
 	log := slog.New(slog.DiscardHandler)
 	if w.logs != nil {
-		log = slog.New(slog.NewTextHandler(w.logs, nil)).With("node", n.name)
+		log = slog.New(slog.NewTextHandler(w.logs, nil)).With("node", n.id)
 	}
 	w.goroutines.Go(func() {
 		defer close(p.ended)
@@ -63,7 +67,7 @@ func (w *world) launch(n *node) {
 			}
 			w.inTurn(func() {
 				p.engine = nil
-				if ctx.Err() == nil {
+				if ctx.Err() == nil && !n.isForeign { // a second cluster may refuse to start
 					w.noteExit(n, err)
 				}
 			})
@@ -89,10 +93,19 @@ const gracePeriod = 2 * time.Minute
 
 // shutDown sends SIGTERM to some nodes at once, and returns when they have ended.
 func (w *world) shutDown(nodes []*node) {
+	w.terminate(nodes)
+	w.awaitExit(nodes)
+}
+
+func (w *world) terminate(nodes []*node) {
 	for _, n := range nodes {
 		n.process.terminate()
 		w.setCondition(n, stopping)
 	}
+}
+
+// awaitExit kills the nodes that are still stopping after the grace period.
+func (w *world) awaitExit(nodes []*node) {
 	grace, cancel := context.WithTimeout(w.ctx, gracePeriod)
 	defer cancel()
 	for _, n := range nodes {
@@ -103,6 +116,9 @@ func (w *world) shutDown(nodes []*node) {
 			case <-grace.Done():
 			}
 		})
+		bucket := w.stores["traces"].condition
+		n.hasLeft = grace.Err() == nil && !w.layout.noFlush &&
+			slices.Contains([]string{bucketUp, bucketSlow, bucketCrawls}, bucket)
 		w.kill(n)
 	}
 }

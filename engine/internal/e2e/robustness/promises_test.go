@@ -1,6 +1,7 @@
 package robustness
 
 import (
+	"fmt"
 	"slices"
 	"time"
 )
@@ -107,7 +108,7 @@ func (w *world) isWhole() bool {
 	return !w.isSplit() && len(w.nodesWhere(func(n *node) bool { return n.isMember() && n.condition != running })) == 0
 }
 
-func (w *world) isSplit() bool { return len(w.network.sides) > 0 }
+func (w *world) isSplit() bool { return len(w.network.sides) > 0 || len(w.network.cuts) > 0 }
 
 // exceedsMargin reports whether the manual lets requests fail while some replicas are absent.
 func (w *world) exceedsMargin(absent func(*node) bool) bool {
@@ -169,6 +170,7 @@ func (w *world) judgeOutcome(n *node, p *process, kind int, what string, r reque
 	if failure != nil {
 		w.counts["refused requests"]++
 		w.watch.failures++
+		w.log(fmt.Sprintf("%s at %s failed: %v", what, n.name, failure))
 		if n.process != p || n.condition != running { // the fault of this very process has interrupted the request
 			return false
 		}
@@ -178,6 +180,41 @@ func (w *world) judgeOutcome(n *node, p *process, kind int, what string, r reque
 		}
 	}
 	return w.judgeHeadline(n, series{p, what}, kind, failure)
+}
+
+// demand takes the step "demand TIME". A history uses it where the manual promises more than the general rules: all
+// requests succeed after that time, without an operator.
+func (w *world) demand(s step) {
+	w.wait(s)
+	w.stopAllowed()
+	w.promises = promises{}
+	w.reassess()
+	if len(w.entrances()) == 0 {
+		w.violate(ruleReady, "no entrance is ready after %s", s[1])
+	}
+	for _, n := range w.entrances() {
+		w.useCluster(n, true)
+	}
+}
+
+// awaitService waits until requests must succeed. It ends earlier if all members are ready, and all requests succeed.
+func (w *world) awaitService() {
+	isLate := func(n *node) bool { return n.isMember() && !n.isReady() }
+	for pause := 5 * time.Second; w.violation == nil; pause *= 2 {
+		left := time.Until(later(w.promises.from[writes], w.promises.from[queries]))
+		if left <= 0 {
+			return
+		}
+		w.sleep(min(pause, left))
+		if before := w.counts["refused requests"]; len(w.nodesWhere(isLate)) == 0 {
+			for _, n := range w.entrances() {
+				w.useCluster(n, true)
+			}
+			if w.counts["refused requests"] == before {
+				return
+			}
+		}
+	}
 }
 
 // requireReady checks that nodes become ready.

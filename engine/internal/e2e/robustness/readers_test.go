@@ -76,32 +76,54 @@ func (w *world) startUsers() {
 // useCluster sends each kind of request to a node once. repeat is the result of [world.judgeOutcome].
 func (w *world) useCluster(n *node, sends bool) (repeat bool) {
 	w.users.rounds++
-	round, p := w.users.rounds, n.process
+	round, p, tenants := w.users.rounds, n.process, w.layout.tenantIDs()
 	if sends {
-		_, repeat = w.export(n, p, w.model.newTraces(fmt.Sprint("traffic-", round), 3, time.Now().Add(-time.Second)))
+		name, start := fmt.Sprint("traffic-", round), time.Now().Add(-time.Second)
+		_, repeat = w.export(n, p, w.model.newTraces(tenants[round/2%len(tenants)], name, 3, start))
 	}
-	all := []query{w.count(round%2 == 0), w.search()}
-	if slices.ContainsFunc(w.model.spans, func(s *span) bool { return s.late }) {
-		all = append(all, w.searchWholeTraces())
-	}
-	pinned := slices.DeleteFunc(slices.Clone(w.model.traces), func(t *sentTrace) bool { return t.pinnedAt.IsZero() })
-	for _, traces := range [][]*sentTrace{w.model.traces, pinned} {
-		if len(traces) > 0 {
-			all = append(all, lookUp(traces[round*7%len(traces)]))
+	for _, tenant := range tenants {
+		for _, q := range w.queriesOf(tenant, round) {
+			q.tenant = tenant
+			repeat = w.ask(n, p, q) || repeat
 		}
-	}
-	for _, q := range all {
-		repeat = w.ask(n, p, q) || repeat
 	}
 	return repeat
 }
 
+func (w *world) queriesOf(tenant string, round int) []query {
+	own := w.model.tracesIn(tenant)
+	all := []query{w.count(round%2 == 0), w.search(tenant)}
+	if slices.ContainsFunc(w.model.spans, func(s *span) bool { return s.late && s.trace.tenant == tenant }) {
+		all = append(all, w.searchWholeTraces(tenant))
+	}
+	pinned := slices.DeleteFunc(slices.Clone(own), func(t *sentTrace) bool { return t.pinnedAt.IsZero() })
+	for _, traces := range [][]*sentTrace{own, pinned} {
+		if len(traces) > 0 {
+			all = append(all, lookUp(traces[round*7%len(traces)]))
+		}
+	}
+	return all
+}
+
+// check takes the step "check [NODE…]". It queries the named entrances, or all of them, before the next step.
+func (w *world) check(s step) {
+	for _, n := range w.nodesWhere(func(n *node) bool { return n.front && n.condition == running }) {
+		switch {
+		case len(s) > 1 && !slices.Contains(s, n.name):
+		case n.isReady():
+			w.useCluster(n, false)
+		default:
+			w.note("  %s", n.whyNotReady())
+		}
+	}
+}
+
 // query is a request whose result is a number of spans for each of some groups.
 type query struct {
-	what string
+	what, tenant string
 	// run returns an error for a result that is marked as partial.
 	run      func(context.Context, *traceclient.Client) (map[string]int, error)
-	group    func(*span) string // see [spanModel.predict]
+	group    func(*span) string // returns "" for a span that the query does not match
 	required func(*span, request) bool
 }
 
@@ -113,8 +135,11 @@ func (w *world) ask(n *node, p *process, q query) (repeat bool) {
 	var got map[string]int
 	var err error
 	r := request{from: time.Now()}
-	w.call(n, httpPort, func(api *traceclient.Client) { got, err = q.run(w.ctx, api) })
+	w.callAs(q.tenant, n, httpPort, func(api *traceclient.Client) { got, err = q.run(w.ctx, api) })
 	r.to = time.Now()
+	if w.layout.tenants {
+		q.what += " of tenant " + q.tenant
+	}
 	if err == nil {
 		w.counts["compared results"]++
 		w.compare(n, q, r, got)
@@ -123,7 +148,7 @@ func (w *world) ask(n *node, p *process, q query) (repeat bool) {
 }
 
 func (w *world) compare(n *node, q query, r request, got map[string]int) {
-	want := w.model.predict(r, q.required, q.group)
+	want := w.model.predict(r, q)
 	for _, key := range slices.Sorted(maps.Keys(got)) {
 		if got[key] > want[key].allowed {
 			w.violate(ruleOnce, "%s at %s has %d spans of %s, want at most %d",
@@ -140,7 +165,7 @@ func (w *world) compare(n *node, q query, r request, got map[string]int) {
 
 // getJSON runs a TraceQL query over all times at which the history has spans.
 func (w *world) getJSON(ctx context.Context, api *traceclient.Client, path string, params url.Values, out any) error {
-	start := w.began.Add(-retention - time.Hour).Truncate(time.Hour) // whole hours can come from summaries
+	start := w.began.Add(-longRetention - time.Hour).Truncate(time.Hour) // whole hours can come from summaries
 	params.Set("start", strconv.FormatInt(start.Unix(), 10))
 	params.Set("end", strconv.FormatInt(time.Now().Add(10*time.Minute).Unix(), 10))
 	body, missing, err := api.Query(ctx, path, params)
@@ -190,15 +215,15 @@ func (w *world) count(inSteps bool) query {
 func traceName(t *sentTrace) string { return fmt.Sprintf("trace %s of %s", t.id, t.spans[0].name) }
 
 // search finds all traces, each with the number of its spans.
-func (w *world) search() query {
+func (w *world) search(tenant string) query {
 	group := func(s *span) string { return traceName(s.trace) }
-	return query{what: "a search", run: w.runSearch("{}"), group: group, required: (*span).required}
+	return query{what: "a search", run: w.runSearch(tenant, "{}"), group: group, required: (*span).required}
 }
 
 // searchWholeTraces finds the late spans through their roots.
-func (w *world) searchWholeTraces() query {
+func (w *world) searchWholeTraces(tenant string) query {
 	return query{
-		what: "a search with >>", run: w.runSearch(`{ kind = server } >> { span.part = "late" }`),
+		what: "a search with >>", run: w.runSearch(tenant, `{ kind = server } >> { span.part = "late" }`),
 		required: func(s *span, r request) bool { return s.required(r) && s.trace.spans[0].required(r) },
 		group: func(s *span) string {
 			if !s.late {
@@ -209,7 +234,7 @@ func (w *world) searchWholeTraces() query {
 	}
 }
 
-func (w *world) runSearch(traceQL string) func(context.Context, *traceclient.Client) (map[string]int, error) {
+func (w *world) runSearch(tenant, traceQL string) func(context.Context, *traceclient.Client) (map[string]int, error) {
 	return func(ctx context.Context, api *traceclient.Client) (map[string]int, error) {
 		var result struct {
 			Traces []struct {
@@ -220,7 +245,7 @@ func (w *world) runSearch(traceQL string) func(context.Context, *traceclient.Cli
 		err := w.getJSON(ctx, api, "/api/search", url.Values{"q": {traceQL}, "limit": {"10000"}, "spss": {"1"}}, &result)
 		names := map[string]string{}
 		w.inTurn(func() {
-			for _, t := range w.model.traces {
+			for _, t := range w.model.tracesIn(tenant) {
 				names[strings.TrimLeft(t.id.String(), "0")] = traceName(t)
 			}
 		})
@@ -264,5 +289,5 @@ func lookUp(t *sentTrace) query {
 		}
 		return spanName(s.id[:])
 	}
-	return query{what: "a lookup", run: run, group: group, required: (*span).requiredInLookup}
+	return query{what: "a lookup", tenant: t.tenant, run: run, group: group, required: (*span).requiredInLookup}
 }

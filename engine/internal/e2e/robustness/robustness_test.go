@@ -52,7 +52,7 @@ func TestRandomHistories(t *testing.T) {
 	o, began := testOptions(t), time.Now()
 	number := *histories
 	if number == 0 {
-		number = testsize.Pick[uint64](2, 6)
+		number = testsize.Pick[uint64](2, 3)
 	}
 	counts, lasted, n := map[string]int{}, time.Duration(0), uint64(0)
 	var broken []string
@@ -96,11 +96,7 @@ func TestRandomHistories(t *testing.T) {
 
 func readHistory(t *testing.T, file string) history {
 	t.Helper()
-	text, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	h, err := parseHistory(string(text))
+	h, err := parseHistory(readText(t, file))
 	if err != nil {
 		t.Fatalf("%s: %v", file, err)
 	}

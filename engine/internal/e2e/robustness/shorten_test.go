@@ -26,7 +26,7 @@ func shorten(h history, failed outcome, tries int, run func(history) outcome) (h
 			accept(history{h.layout, slices.Delete(slices.Clone(h.steps), max(end-size, 0), end)})
 		}
 	}
-	for _, name := range []string{"traffic", "auto-forget", "one-seed", "unregister"} {
+	for _, name := range []string{"traffic", "auto-forget", "one-seed", "unregister", "tenants", "no-flush", "handover"} {
 		simpler := h.layout
 		if on := simpler.switches()[name]; *on {
 			*on = false

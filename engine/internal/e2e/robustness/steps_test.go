@@ -1,7 +1,9 @@
 package robustness
 
 import (
+	"net/netip"
 	"slices"
+	"testing/synctest"
 	"time"
 )
 
@@ -10,6 +12,9 @@ var stepKinds = map[string]func(*world, step){
 	"send": (*world).send, // NAME [OPTION…]: see there
 	"wait": (*world).wait, // TIME
 
+	"check":  (*world).check,  // [NODE…]: queries the entrances at once
+	"demand": (*world).demand, // TIME: all requests must succeed after this time
+
 	"stop":       (*world).stop,      // NODE…: SIGTERM
 	"crash":      (*world).crash,     // NODE…: SIGKILL
 	"power-off":  (*world).powerOff,  // NODE…: SIGKILL, and the machine does not respond until it starts again
@@ -17,11 +22,17 @@ var stepKinds = map[string]func(*world, step){
 	"start":      (*world).start,     // NODE…: starts a node that is down or new, or lets a hanging node go on
 	"wipe":       (*world).wipe,      // NODE…: destroys the disk of a node that is down
 	"abandon":    (*world).abandon,   // NODE: a node that is down never returns, and the operator forgets it
-	"split":      (*world).split,     // NODE…: cuts the nodes off from the others; without nodes, it ends the split
-	"bucket":     (*world).setBucket, // CONDITION: up, down, hangs, slow or flaky
+	"split":      (*world).split,     // NODE…: cuts the nodes off from the others; without nodes, it ends all splits and cuts
+	"bucket":     (*world).setBucket, // CONDITION: up, down, hangs, slow, crawls, flaky or picky
 	"lose-block": (*world).loseBlock, // NAME: removes the newest block that has spans of the export
 
 	"delay-gossip": (*world).delayGossip, // TIME NODE…: gossip for the nodes waits, but all other calls arrive
+
+	"cut":           (*world).cut,          // NODE [NODE…] [OPTION]: calls between the first node and the others fail
+	"snapshot":      (*world).takeSnapshot, // NODE…: copies the disks
+	"revert":        (*world).revert,       // NODE…: a node that is down gets the disk of its snapshot
+	"other-cluster": (*world).otherCluster, // starts a second cluster on the bucket, and sends it an export
+	"move":          (*world).moveTenants,  // PATH: the overrides give all tenants another write path
 
 	"kafka":         (*world).setKafka,     // down|up
 	"topic":         (*world).harmTopic,    // delete|replace|truncate|compact [OPTION]: see there
@@ -29,6 +40,7 @@ var stepKinds = map[string]func(*world, step){
 
 	"restart":    (*world).restart,      // NODE…: restarts each node in turn, when can-stop allows that
 	"replace":    (*world).replace,      // NODE…: the same onto empty disks, if each span has three copies
+	"roll":       (*world).roll,         // NODE… [OPTION]: replaces nodes by successors with other names; see there
 	"drain":      (*world).drain,        // NODE: drains an ingester, and removes it with its disk
 	"forget":     (*world).forget,       // NODE: removes a node that is not running from all rings
 	"give-up":    (*world).giveUp,       // accepts the losses that tempod names, if all members run
@@ -105,6 +117,33 @@ func (w *world) wipe(s step) {
 	w.reassess()
 }
 
+// takeSnapshot copies disks while their processes run, as a cloud does.
+func (w *world) takeSnapshot(s step) {
+	for _, n := range w.named(s, running, hanging, down) {
+		if n.disk != nil {
+			synctest.Wait() // no goroutine is in the middle of a write to the disk
+			n.snapshot = &disk{node: n, dir: n.disk.dir}
+			w.moveDisk(n.snapshot)
+		}
+	}
+}
+
+// revert loses the spans that a disk has got since its snapshot, so the promises treat the disk as lost.
+func (w *world) revert(s step) {
+	for _, n := range w.named(s, down) {
+		if n.snapshot != nil {
+			n.disk, n.snapshot, n.hasLeft = n.snapshot, nil, false
+			w.promises.wiped = append(w.promises.wiped, n)
+		}
+	}
+	w.reassess()
+}
+
+// isFixedSeed reports whether other nodes may need the address of a node to join the cluster.
+func (w *world) isFixedSeed(n *node) bool {
+	return (w.layout.oneSeed || w.layout.twoSeeds) && slices.Contains(w.seedsOf(n), n)
+}
+
 // canSpare reports whether the other members can do the work of a replica for good.
 func (w *world) canSpare(n *node) bool {
 	others := w.nodesWhere(func(other *node) bool {
@@ -114,7 +153,7 @@ func (w *world) canSpare(n *node) bool {
 		return n.replica && len(others) > 0
 	}
 	keepsZone := slices.ContainsFunc(others, func(other *node) bool { return other.zone == n.zone })
-	isOnlySeed := w.layout.oneSeed && n == w.nodes[0]
+	isOnlySeed := w.isFixedSeed(n)
 	return n.replica && keepsZone && !isOnlySeed && len(others) >= max(w.highestFactor(), w.factor)
 }
 
@@ -132,12 +171,37 @@ func (w *world) abandon(s step) {
 func (w *world) split(s step) {
 	w.network.change(func() {
 		clear(w.network.sides)
+		if len(s) == 1 {
+			clear(w.network.cuts)
+		}
 		for _, n := range w.nodes {
 			switch {
 			case slices.Contains(s, n.name):
 				w.network.sides[n.ip] = 1
 			case len(s) > 1:
 				w.network.sides[n.ip] = 2
+			}
+		}
+	})
+	w.reassess()
+}
+
+// cut takes the step "cut NODE [NODE…] [port=gossip]". Without further nodes, it cuts the first node from all others.
+// Either the calls between them fail while the ring shows no fault, or only their gossip fails.
+func (w *world) cut(s step) {
+	var port uint16 = grpcPort
+	if s.option("port") == "gossip" {
+		port = gossipPort
+	}
+	others := w.nodesWhere(func(n *node) bool { return slices.Contains(s[2:], n.name) })
+	if len(others) == 0 {
+		others = w.nodes
+	}
+	w.network.change(func() {
+		for _, a := range w.nodesWhere(func(n *node) bool { return n.name == s[1] }) {
+			for _, b := range slices.DeleteFunc(slices.Clone(others), func(n *node) bool { return n == a }) {
+				w.network.cuts[route{a.ip, netip.AddrPortFrom(b.ip, port)}] = true
+				w.network.cuts[route{b.ip, netip.AddrPortFrom(a.ip, port)}] = true
 			}
 		}
 	})
@@ -157,7 +221,7 @@ func (w *world) setBucket(s step) {
 	w.reassess()
 }
 
-// recover ends all faults, waits for the stated time, and checks every entrance.
+// recover ends all faults, waits for at most the stated time, and checks every entrance.
 func (w *world) recover(step) {
 	w.split(step{"split"})
 	w.setBucket(step{"bucket", bucketUp})
@@ -168,7 +232,7 @@ func (w *world) recover(step) {
 			w.bringBack(n)
 		}
 	}
-	w.sleep(time.Until(later(w.promises.from[writes], w.promises.from[queries])))
+	w.awaitService()
 	w.giveUp(nil)
 	w.requireReady(members)
 	for _, s := range w.model.spans {

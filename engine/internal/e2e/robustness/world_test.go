@@ -35,6 +35,7 @@ type world struct {
 	layout      layout
 	factor      int // in the configuration files
 	nodes       []*node
+	foreign     []*node // of another cluster on the same bucket
 	network     *network
 	outside     *host // of users and operators, which reach both sides of a split
 	stores      map[string]*store
@@ -130,7 +131,8 @@ func (w *world) open() {
 	w.stores = map[string]*store{"traces": w.newBucket(), "backups": newStore()}
 	w.tokenFile = filepath.Join(w.root, "token")
 	w.must(os.WriteFile(w.tokenFile, []byte(adminToken), 0o600))
-	w.model = spanModel{poll: w.layout.waits().poll}
+	w.model = spanModel{poll: w.layout.waits().poll, retention: w.layout.keepsSpansFor()}
+	w.writeOverrides("")
 
 	if w.layout.kafka {
 		w.startBroker()
@@ -161,7 +163,7 @@ func (w *world) open() {
 func (w *world) close(end context.CancelFunc) {
 	w.network.change(func() {
 		w.outside.dead = true
-		for _, n := range w.nodes {
+		for _, n := range slices.Concat(w.nodes, w.foreign) {
 			if n.process != nil {
 				n.process.host.dead = true
 			}
@@ -206,6 +208,11 @@ func (w *world) must(err error) {
 func (w *world) note(format string, args ...any) {
 	line := fmt.Sprintf("%10s  ", time.Since(w.began).Round(100*time.Millisecond)) + fmt.Sprintf(format, args...)
 	w.diary = append(w.diary, line)
+	w.log(line)
+}
+
+// log adds a line to the logs of the processes.
+func (w *world) log(line string) {
 	if w.logs != nil {
 		fmt.Fprintf(w.logs, "time=%s ===== %s\n", time.Now().Format("2006-01-02T15:04:05.000Z"), line)
 	}

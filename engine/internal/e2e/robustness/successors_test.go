@@ -1,0 +1,85 @@
+package robustness
+
+import (
+	"fmt"
+	"time"
+)
+
+// roll takes the step "roll NODE… [order=surge]". It replaces ingesters as a Deployment does: each successor has
+// another name, another address and an empty disk, and only readiness holds the rollout up. With order=surge, the
+// successor is ready before the old process gets SIGTERM. A node that is down only gets a successor.
+//
+// The model goes on requiring all spans, and no operator helps.
+func (w *world) roll(s step) {
+	if w.layout.shape == shapePartitions || (w.layout.noFlush && w.lowestFactor() < 3) {
+		return
+	}
+	var leaving []*node
+	for _, old := range w.named(s, running, down) {
+		if !old.replica || w.isFixedSeed(old) {
+			continue
+		}
+		next := w.addSuccessor(old)
+		if old.condition == down {
+			w.promises.wiped = append(w.promises.wiped, old)
+			w.removeSafely([]*node{old})
+		} else if s.option("order") == "" {
+			w.terminate([]*node{old})
+			w.sleep(time.Second)
+		}
+		w.launch(next)
+		isReady := w.awaitReady([]*node{next})
+		if old.condition == running && isReady {
+			w.terminate([]*node{old})
+		}
+		if old.condition == stopping {
+			leaving = append(leaving, old)
+		}
+		if s.option("order") == "" {
+			w.retireLeavers(leaving)
+			leaving = nil
+		}
+		if !isReady {
+			w.note("  the rollout is held up: %s", next.whyNotReady())
+			break
+		}
+		w.counts["successors"]++
+	}
+	w.retireLeavers(leaving)
+}
+
+func (w *world) retireLeavers(nodes []*node) {
+	w.awaitExit(nodes)
+	w.removeSafely(nodes)
+}
+
+// addSuccessor returns an unused node, to which the name of an old one refers from now on.
+func (w *world) addSuccessor(old *node) *node {
+	next := &node{
+		name: old.name, id: fmt.Sprint(old.name, "-", len(w.nodes)), ip: addressOf(len(w.nodes)), condition: unused,
+		target: old.target, zone: old.zone, replica: true, front: old.front,
+	}
+	old.name = "former-" + old.id
+	w.nodes = append(w.nodes, next)
+	return next
+}
+
+// otherCluster starts three nodes with another cluster label on the same bucket, as in a blue-green move. Results may
+// have the spans that these nodes get, and the nodes may refuse to work.
+func (w *world) otherCluster(step) {
+	if len(w.foreign) > 0 {
+		return
+	}
+	for i := range 3 {
+		name := fmt.Sprint("other-", i)
+		w.foreign = append(w.foreign, &node{name: name, id: name, target: "all", ip: addressOf(200 + i), isForeign: true})
+	}
+	for _, n := range w.foreign {
+		w.launch(n)
+	}
+	w.sleep(20 * time.Second)
+	spans := w.model.newTraces(w.layout.tenantIDs()[0], "other", tracesPerExport, time.Now())
+	if err := w.post(w.foreign[0], spans); err != nil {
+		w.note("  the other cluster refuses the export: %v", err)
+	}
+}
