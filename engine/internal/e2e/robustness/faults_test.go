@@ -106,8 +106,8 @@ func buildWith(t *testing.T, sources map[string]string) (program string) {
 	return program
 }
 
-// TestDeliberateFaults checks that each fault still fits the code, and that its history is a saved one. With -faults, it
-// also checks that the history breaks a rule with the fault.
+// TestDeliberateFaults checks that each fault still fits the code, and that its history is a saved one. With -faults,
+// it also checks that the history breaks a rule with the fault.
 func TestDeliberateFaults(t *testing.T) {
 	faults := readFaults(t)
 	if len(faults) == 0 {

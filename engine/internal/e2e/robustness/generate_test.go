@@ -39,7 +39,7 @@ func generate(seed uint64) history {
 	g := &generator{Rand: rand.New(rand.NewPCG(seed, 0))}
 	g.chooseLayout()
 	g.layout.kafka = g.layout.shape == shapePartitions && seed%2 == 0
-	g.layout.tenants = g.chance(2)
+	g.layout.tenants = g.chance(3)
 	g.nodes, g.initial = g.layout.nodes()
 	var moves []func(*generator)
 	for _, i := range g.Perm(len(themes))[:1+g.IntN(3)] {

@@ -19,7 +19,7 @@ import (
 
 var (
 	firstSeed   = flag.Uint64("seed", 1, "the seed of the first random history")
-	histories   = flag.Uint64("histories", 0, "the number of random histories; 0: a few, or more with RINGCTL_TEST_LONG")
+	histories   = flag.Uint64("histories", 3, "the number of random histories")
 	runFor      = flag.Duration("for", 0, "play random histories for this real time, instead of a number of them")
 	shortenRuns = flag.Int("shorten", 40, "the number of runs with which a failed history is shortened")
 	matching    = flag.String("matching", "", "play only the random histories whose text matches this regular expression")
@@ -51,9 +51,6 @@ func describe(h history, o outcome) string {
 func TestRandomHistories(t *testing.T) {
 	o, began := testOptions(t), time.Now()
 	number := *histories
-	if number == 0 {
-		number = testsize.Pick[uint64](2, 3)
-	}
 	counts, lasted, n := map[string]int{}, time.Duration(0), uint64(0)
 	var broken []string
 	selects := regexp.MustCompile(*matching)
