@@ -244,7 +244,7 @@ func (w *world) acceptKafkaLosses() {
 // countOld counts only the spans whose timestamps are long before any record was written.
 func (w *world) countOld() query {
 	end := w.began.Add(-time.Hour).Truncate(time.Hour)
-	params := url.Values{"q": {"{} | count_over_time()"}, "start": {fmt.Sprint(end.Add(-retention).Unix())},
+	params := url.Values{"q": {"{} | count_over_time()"}, "start": {fmt.Sprint(end.Add(-longRetention).Unix())},
 		"end": {fmt.Sprint(end.Unix())}}
 	run := func(ctx context.Context, api *traceclient.Client) (map[string]int, error) {
 		var result struct {
