@@ -212,7 +212,11 @@ func (w *world) acceptKafkaLosses() {
 	if n == nil {
 		return
 	}
-	w.ask(n, n.process, w.countOld())
+	for _, tenant := range w.layout.tenantIDs() {
+		q := w.countOld()
+		q.tenant = tenant
+		w.ask(n, n.process, q)
+	}
 	var list *traceapi.LossList
 	var err error
 	w.call(n, httpPort, func(api *traceclient.Client) { list, err = api.Losses(w.ctx) })
