@@ -9,6 +9,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/engine/internal/bucket/gcs"
 	"github.com/ringctl/ringctl/engine/internal/bucket/s3"
+	"github.com/ringctl/ringctl/engine/internal/storage/catalog"
 	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
@@ -29,7 +30,7 @@ func WatchLifecycleRules(
 		case "s3":
 			root = c.S3.Prefix
 			rules, err = s3.LifecycleRules(ctx, c.S3)
-			warnOfDeleteMarkers(ctx, c.S3, log)
+			removeDeleteMarkers(ctx, c.S3, log)
 		case "gcs":
 			root = c.GCS.Prefix
 			rules, err = gcs.LifecycleRules(ctx, c.GCS)
@@ -50,14 +51,19 @@ func WatchLifecycleRules(
 	}
 }
 
-// warnOfDeleteMarkers warns if a bucket keeps a marker for each deleted object. Listings must skip these markers.
-func warnOfDeleteMarkers(ctx context.Context, c s3.Config, log *slog.Logger) {
+// removeDeleteMarkers tidies the prefix that every poll lists, if the bucket keeps a marker for each deleted object.
+// Listings must skip these markers. All objects below the prefix are derived from the blocks, so their old versions
+// restore nothing.
+func removeDeleteMarkers(ctx context.Context, c s3.Config, log *slog.Logger) {
 	collects, err := s3.CollectsDeleteMarkers(ctx, c)
 	if err != nil {
 		log.Debug("cannot check the versioning of the bucket", "err", err)
 	}
-	if collects {
-		log.Warn("the bucket has versioning and keeps its delete markers, so its listings get slower every day; " +
-			"add a lifecycle rule with NoncurrentVersionExpiration and ExpiredObjectDeleteMarker")
+	if !collects {
+		return
+	}
+	if err := s3.RemoveOldVersions(ctx, c, catalog.IndexPrefix); err != nil && ctx.Err() == nil {
+		log.Warn("the bucket has versioning and keeps its delete markers, so its listings get slower every day; "+
+			"add a lifecycle rule with NoncurrentVersionExpiration and ExpiredObjectDeleteMarker", "err", err)
 	}
 }

@@ -64,7 +64,7 @@ func CollectsDeleteMarkers(ctx context.Context, c Config) (bool, error) {
 		return false, nil
 	}
 	all, err := b.core.GetBucketLifecycle(ctx, b.name)
-	if minio.ToErrorResponse(err).Code == "NoSuchLifecycleConfiguration" {
+	if code := minio.ToErrorResponse(err).Code; code == "NoSuchLifecycleConfiguration" || code == "NotImplemented" {
 		return true, nil
 	}
 	if err != nil {
