@@ -62,7 +62,8 @@ type oldListing struct {
 func (l *oldListing) CompleteAt(string) time.Time { return l.at }
 
 func (l *oldListing) CatchUp(_ context.Context, _ string, until time.Time) error {
-	if l.listings++; l.err == nil {
+	l.listings++
+	if l.err == nil {
 		l.at, l.blocks = until, l.further
 	}
 	return l.err

@@ -397,6 +397,12 @@ func (f *Follower) Confirm(ctx context.Context, tenantID string) error {
 	if f.until(wait, func() bool { return f.position.Load() >= end }) == nil {
 		return cmp.Or(f.checkComplete(), f.checkTopic(ctx))
 	}
+	if err := f.Readable(); err != nil {
+		return err
+	}
+	if f.newest.Load() == 0 {
+		return fmt.Errorf("partition %d: this live-store has not read its first record yet", f.cfg.Partition)
+	}
 	age := time.Since(time.Unix(0, f.newest.Load())).Round(time.Second)
 	return fmt.Errorf("partition %d: this live-store is %d records behind the span log; its newest span is %s old", f.cfg.Partition, end-f.position.Load(), age)
 }
