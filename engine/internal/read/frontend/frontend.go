@@ -44,7 +44,7 @@ type Blocks interface {
 	Overlapping(tenantID string, start, end int64) (blocks []Block, missing []string)
 }
 
-// Listing tells how old the lists of [Blocks] are, and renews them.
+// Listing reports the age of the lists of [Blocks], and renews them.
 type Listing interface {
 	// CompleteAt returns a time at which the list of a tenant had all blocks.
 	CompleteAt(tenantID string) time.Time
