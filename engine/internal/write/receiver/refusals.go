@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"io"
 	"log/slog"
 	"net/http"
 	"strconv"
@@ -150,6 +151,7 @@ func (r *refusals) handler(from source, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
 		rec := &recorder{ResponseWriter: w}
 		next.ServeHTTP(rec, req)
+		defer discardRefused(req, rec.code)
 		isExport := req.ContentLength != 0
 		if rec.mistake.reason != "" && (isExport || req.Method == http.MethodOptions) {
 			r.explain(from, req.RemoteAddr, rec.mistake)
@@ -165,6 +167,19 @@ func (r *refusals) handler(from source, next http.Handler) http.Handler {
 			}
 		}
 	})
+}
+
+// maxDiscarded bounds the rest of a refused export that is read. The read timeout of the server bounds its time.
+const maxDiscarded = 1 << 30
+
+// discardRefused reads the rest of an export that its sender must not repeat. Many senders read the response only
+// after they have sent everything. If the server closed the connection before, they would see a reset instead of the
+// reason, and send the export again. A sender that still waits for "100 Continue" has nothing on its way.
+func discardRefused(req *http.Request, code int) {
+	isFinal := code >= http.StatusBadRequest && code < http.StatusTooManyRequests
+	if isFinal && (code == http.StatusRequestEntityTooLarge || req.Header.Get("Expect") == "") {
+		_, _ = io.CopyN(io.Discard, req.Body, maxDiscarded) // after an error, the connection is closed
+	}
 }
 
 // recorder keeps the status of a response, and the text of an error.

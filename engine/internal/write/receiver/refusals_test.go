@@ -1,8 +1,11 @@
 package receiver
 
 import (
+	"bufio"
 	"fmt"
 	"io"
+	"net"
+	"net/http"
 	"testing"
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
@@ -42,4 +45,31 @@ func TestUnknownCompressionIsCounted(t *testing.T) {
 		}
 		return nil
 	})
+}
+
+// The sender reads the response only after it has sent far more than the buffers of the kernel take.
+func TestSenderOfAHugeExportLearnsTheReason(t *testing.T) {
+	r := startReceiver(t, Config{}, (&sinkStub{}).push)
+	chunk := make([]byte, 1<<20)
+	for path, want := range map[string]int{"/v1/traces": http.StatusRequestEntityTooLarge, "/v2": http.StatusNotFound} {
+		conn, err := net.Dial("tcp", r.Addr(OTLPHTTP).String())
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { conn.Close() })
+		const chunks = 170
+		_, err = fmt.Fprintf(conn, "POST %s HTTP/1.1\r\nHost: localhost\r\nContent-Type: %s\r\nContent-Length: %d\r\n\r\n",
+			path, typeProtobuf, chunks*len(chunk))
+		for i := 0; i < chunks && err == nil; i++ {
+			_, err = conn.Write(chunk)
+		}
+		if err != nil {
+			t.Fatalf("%s: got %v, want to send the whole export", path, err)
+		}
+		response, err := http.ReadResponse(bufio.NewReader(conn), nil)
+		if err != nil || response.StatusCode != want {
+			t.Fatalf("%s: got %v and the error %v, want the status %d", path, response, err, want)
+		}
+		response.Body.Close()
+	}
 }
