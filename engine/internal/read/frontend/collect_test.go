@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -143,6 +144,25 @@ func TestSlowPartialResultsAreRare(t *testing.T) {
 			t.Errorf("got %v and %d partial results of 1s in 9s, want at most 2", err, partials)
 		}
 	})
+}
+
+func TestInstantResultIsOneMessageOrRefused(t *testing.T) {
+	label := []eval.Attribute{{Key: "span.sql", Value: trace.StringValue(make([]byte, 1<<10))}}
+	for series, fits := range map[int]bool{3000: true, 5000: false} {
+		m := &metricsResult{result: &result{Response: &query.Response{}}, SeriesSet: &metrics.SeriesSet{Step: 1e9}}
+		m.Series = slices.Repeat([]metrics.Series{{Labels: label, Values: []float64{1}}}, series)
+		var sent []int
+		err := m.sendInstant(func(r *tempopb.QueryInstantResponse) error {
+			sent = append(sent, len(r.GetSeries()))
+			return nil
+		})
+		if fits && (err != nil || !slices.Equal(sent, []int{series})) {
+			t.Errorf("got messages with %v series and the error %v, want one with %d", sent, err, series)
+		}
+		if !fits && (sent != nil || err == nil || !strings.Contains(err.Error(), "5000 series in 5.0 MiB")) {
+			t.Errorf("got messages with %v series and the error %v, want only an error with the size", sent, err)
+		}
+	}
 }
 
 func TestLargeRangesAreSentInPackets(t *testing.T) {

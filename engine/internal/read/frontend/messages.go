@@ -133,6 +133,21 @@ func (m *metricsResult) seriesMessage(series *metrics.Series) *tempopb.TimeSerie
 	return to
 }
 
+// maxMessage is the size of a message that gRPC clients accept by default, as Grafana does.
+const maxMessage = 4 << 20
+
+// sendInstant sends one message or fails. Grafana shows only the last message of an instant query, so it would take
+// the last part of a divided result for the whole.
+func (m *metricsResult) sendInstant(send func(*tempopb.QueryInstantResponse) error) error {
+	out := m.instantMessage()
+	if size := proto.Size(out); size > maxMessage {
+		return badRequest("the result has %d series in %.1f MiB, but a streamed instant result must fit into %d MiB; "+
+			"group by fewer or shorter attributes, add topk(), or query without streaming",
+			len(out.Series), float64(size)/(1<<20), maxMessage>>20)
+	}
+	return send(out)
+}
+
 func (m *metricsResult) instantMessage() *tempopb.QueryInstantResponse {
 	out := &tempopb.QueryInstantResponse{Metrics: m.searchMetrics(&m.SeriesSet.Stats)}
 	out.Status, out.Message = m.status()

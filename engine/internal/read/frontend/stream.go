@@ -265,7 +265,7 @@ func (q streamingQuerier) MetricsQueryRange(r *tempopb.QueryRangeRequest, stream
 // MetricsQueryInstant implements tempopb.StreamingQuerierServer.
 func (q streamingQuerier) MetricsQueryInstant(r *tempopb.QueryInstantRequest, stream grpc.ServerStreamingServer[tempopb.QueryInstantResponse]) error {
 	return q.metrics(stream.Context(), metrics.Request{Query: r.GetQuery(), Instant: true}, r.GetStart(), r.GetEnd(), func(m *metricsResult) error {
-		return stream.Send(m.instantMessage()) // in one piece, because Grafana shows only the last message
+		return m.sendInstant(stream.Send)
 	})
 }
 
