@@ -1,8 +1,10 @@
 package recent
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"time"
@@ -145,21 +147,36 @@ func (s *Store) ComparedBlocks(tenantID string, before, until time.Time) (ids []
 // accepts. Spans that every querier reads from the bucket are left out. Of several parts it returns one, numbered from 0.
 func (s *Store) SpanKeys(ctx context.Context, tenantID string, since time.Time, wanted func(trace.ID) bool, part, parts uint64) ([]uint64, error) {
 	var out []uint64
+	suspects := map[uint64]int{} // see collisions.go
 	for _, seg := range s.segmentsSince(tenantID, since) {
 		if seg.outdated && seg.first == 0 {
 			return nil, ErrOutdated
 		}
-		err := s.eachKey(ctx, seg, wanted, func(_ uint32, key uint64) bool {
-			if key%parts == part {
-				out = append(out, key)
+		var isCrowded func(row uint32) bool
+		var failure error
+		err := s.eachKey(ctx, seg, wanted, func(row uint32, key uint64) bool {
+			if key%parts != part {
+				return true
 			}
-			return true
+			if isCrowded == nil {
+				isCrowded, failure = crowdTest(ctx, seg.Segment)
+			}
+			if failure == nil && isCrowded(row) {
+				suspects[key] = 0
+			}
+			out = append(out, key)
+			return failure == nil
 		})
-		if err != nil {
+		if err := cmp.Or(err, failure); err != nil {
 			return nil, err
 		}
 	}
-	return out, nil
+	long, err := s.collisions(ctx, tenantID, suspects)
+	if len(long) > 0 {
+		out = slices.DeleteFunc(out, func(key uint64) bool { return long[key] != nil })
+		out = append(out, slices.Concat(slices.Collect(maps.Values(long))...)...)
+	}
+	return out, err
 }
 
 // SpansSince returns an upper bound of the spans that SpanKeys visits.

@@ -3,7 +3,10 @@ package recent
 import (
 	"context"
 	"fmt"
+	"maps"
 	"math/bits"
+	"slices"
+	"sync"
 
 	"github.com/ringctl/ringctl/engine/internal/columnar"
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
@@ -160,29 +163,55 @@ func (a arrived) contents(ctx context.Context) ([]trace.Content, error) {
 type keyFilter struct {
 	bits  columnar.Bitmap
 	shift int
+	// sorted returns the keys in ascending order. Most searches find all their keys, and never need that.
+	sorted func() []uint64
 }
 
 func newKeyFilter(keys map[uint64]struct{}) keyFilter {
 	size := min(bits.Len(uint(len(keys)))+5, 26)
-	f := keyFilter{columnar.NewBitmap(1 << size), 64 - size}
+	f := keyFilter{columnar.NewBitmap(1 << size), 64 - size, nil}
+	f.sorted = sync.OnceValue(func() []uint64 { return slices.Sorted(maps.Keys(keys)) })
 	for key := range keys {
 		f.bits.Set(uint32(key >> f.shift))
 	}
 	return f
 }
 
+// mayBeLong reports whether a set still has a key that may be the [longKey] of a span with an ordinary key.
+func (f keyFilter) mayBeLong(keys map[uint64]struct{}, key uint64) bool {
+	sorted := f.sorted()
+	at, _ := slices.BinarySearch(sorted, key>>32<<32)
+	for ; at < len(sorted) && sorted[at]>>32 == key>>32; at++ {
+		if _, ok := keys[sorted[at]]; ok {
+			return true
+		}
+	}
+	return false
+}
+
 // takeKeys removes the keys of a segment's spans from a set, and calls found with their rows until it returns false.
 func (s *Store) takeKeys(
 	ctx context.Context, a arrived, keys map[uint64]struct{}, filter keyFilter, found func(row uint32) bool,
 ) error {
-	return s.eachKey(ctx, a, nil, func(row uint32, key uint64) bool {
-		if !filter.bits.Has(uint32(key >> filter.shift)) {
-			return true
+	var similar []keyedRow
+	goesOn := true
+	take := func(row uint32, key uint64) bool {
+		_, ok := keys[key]
+		if ok && goesOn {
+			delete(keys, key)
+			goesOn = found(row) && len(keys) > 0
 		}
-		if _, ok := keys[key]; !ok {
-			return true
+		return ok
+	}
+	err := s.eachKey(ctx, a, nil, func(row uint32, key uint64) bool {
+		if filter.bits.Has(uint32(key>>filter.shift)) && !take(row, key) {
+			similar = append(similar, keyedRow{row, key})
 		}
-		delete(keys, key)
-		return found(row) && len(keys) > 0
+		return goesOn
 	})
+	if err != nil || !goesOn || len(similar) == 0 {
+		return err
+	}
+	similar = slices.DeleteFunc(similar, func(r keyedRow) bool { return !filter.mayBeLong(keys, r.key) })
+	return eachLongKey(ctx, a.Segment, similar, func(r keyedRow, long uint64) { take(r.row, long) })
 }

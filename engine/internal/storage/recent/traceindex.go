@@ -15,6 +15,8 @@ type traceIndex struct {
 	mu      sync.Mutex
 	last    columnar.Traces // immutable
 	numbers []uint32        // of its traces in the head
+
+	namesakes namesakeCounts
 }
 
 // of returns the traces of a snapshot.
