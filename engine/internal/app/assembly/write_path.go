@@ -124,7 +124,7 @@ func (e *Engine) openDistributor() error {
 	e.distributor = d
 	e.memory.accountant.Count(memory.Ingest, d.InflightBytes)
 	e.life.Add("distributor", func(ctx context.Context) error {
-		<-ctx.Done()
+		generators.Watch(ctx)
 		d.Close()
 		generators.Close()
 		return nil

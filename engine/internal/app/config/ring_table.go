@@ -60,7 +60,9 @@ var RingTable = []RingSpec{
 		Register: func(_ *Config, m *membership.Config) { m.NumTokens = workerTokens }},
 	{Name: RingGenerator, Key: "metrics-generator", Title: "Metrics-generator ring", Path: "/metrics-generator/ring", Config: "metrics_generator.ring",
 		Instances: func(c *Config) *RingConfig { return &c.Generator.Ring }, lookup: (*Config).generatorLookup,
-		Register: func(_ *Config, m *membership.Config) { m.NumTokens = generatorTokens }},
+		Register: func(c *Config, m *membership.Config) { // it must get the same traces after a restart
+			m.NumTokens, m.TokensFile = generatorTokens, filepath.Join(c.Generator.Storage.Path, "tokens.json")
+		}},
 	{Name: RingBuilder, Key: "block-builder", Title: "Block-builder ring", Path: "/block-builder/ring", Config: "block_builder.ring",
 		Instances: func(c *Config) *RingConfig { return &c.Builder.Ring }, lookup: func(c *Config) ring.Config { return taskLookup(&c.Builder.Ring) },
 		Register: func(_ *Config, m *membership.Config) { m.NumTokens = workerTokens }},

@@ -4,12 +4,14 @@
 // [Forwarder.Forward] copies spans into a queue and returns at once. One goroutine per generator sends what is queued,
 // many exports in one call. What fails is sent again, to the generator that the ring names then; generators recognize
 // spans that they have counted. When the queues are full, spans are dropped and counted: the write path never waits.
+// The spans for a generator that has just left wait for its return; see absences.go.
 package forwarder
 
 import (
 	"context"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -55,6 +57,8 @@ type Forwarder struct {
 	deps    Deps
 	metrics metrics
 	stopped chan struct{} // closed when retries end
+	closing atomic.Bool   // spans no longer wait for absent generators
+	absent  absences
 
 	mu      sync.Mutex
 	queues  map[string]*queue // by address
@@ -84,7 +88,10 @@ const fullBatch = 1 << 20
 
 // New returns a forwarder. Close stops it.
 func New(cfg Config, deps Deps) *Forwarder {
-	return &Forwarder{cfg: cfg, deps: deps, metrics: newMetrics(deps.Registerer), stopped: make(chan struct{}), queues: map[string]*queue{}}
+	return &Forwarder{
+		cfg: cfg, deps: deps, metrics: newMetrics(deps.Registerer), queues: map[string]*queue{},
+		stopped: make(chan struct{}),
+	}
 }
 
 // Forward queues the spans of an export, except the traces that omit names. It copies what it keeps.
@@ -94,7 +101,11 @@ func (f *Forwarder) Forward(tenantID string, b *trace.Batch, omit func(t int) bo
 		return
 	}
 	r := f.deps.Ring.Ring()
-	if r == nil || len(r.Instances()) == 0 {
+	if r == nil {
+		return
+	}
+	r = f.absent.ringWith(r, f.deps.Now(), f.hasRoomToWait())
+	if len(r.Instances()) == 0 {
 		return // the cluster has no generator
 	}
 	if limits.RingSize > 0 {
@@ -106,6 +117,13 @@ func (f *Forwarder) Forward(tenantID string, b *trace.Batch, omit func(t int) bo
 	for i, addr := range addrs {
 		f.enqueue(addr, tenantID, b, func(t int) bool { return to[t] == i })
 	}
+}
+
+// hasRoomToWait reports whether spans may wait for an absent generator. Waiting must not cause any span to be dropped.
+func (f *Forwarder) hasRoomToWait() bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return !f.closing.Load() && f.bytes < f.cfg.QueueBytes/2
 }
 
 // candidates bounds the generators that are considered for a trace, in the order of the ring.
@@ -198,6 +216,15 @@ func (f *Forwarder) next(q *queue) *batch {
 	return b
 }
 
+// takeAll empties a queue, whose goroutine goes on.
+func (f *Forwarder) takeAll(q *queue) []*batch {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	all := q.batches
+	q.batches = nil
+	return all
+}
+
 // release gives the memory of a batch back to the budget.
 func (f *Forwarder) release(b *batch) {
 	f.mu.Lock()
@@ -240,6 +267,10 @@ func (f *Forwarder) send(addr string, q *queue) {
 			f.drop(b, "shutdown", err)
 		case <-time.After(resendDelays.Delay(retry)):
 			f.requeue(b)
+			for _, rest := range f.takeAll(q) { // each would wait for a failure of its own at an outdated address
+				f.release(rest)
+				f.requeue(rest)
+			}
 		}
 		retry++
 	}
@@ -271,6 +302,7 @@ func (f *Forwarder) drop(b *batch, reason string, err error) {
 
 // Close sends what is queued, for as long as the grace period allows. No Forward may be called after it.
 func (f *Forwarder) Close() {
+	f.closing.Store(true)
 	t := time.AfterFunc(f.cfg.Grace, func() { close(f.stopped) })
 	f.running.Wait()
 	t.Stop()

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/testutil"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
@@ -133,6 +134,45 @@ func TestEverySpanArrives(t *testing.T) {
 			t.Errorf("%d traces went to several generators", g.moved)
 		}
 	})
+}
+
+func (g *generators) setDown(id string, down bool) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.down[id] = down
+}
+
+// TestTracesWaitForAnAbsentGenerator sends spans of the same traces before, during and after an absence.
+func TestTracesWaitForAnAbsentGenerator(t *testing.T) {
+	for name, tt := range map[string]struct {
+		absence time.Duration
+		queue   int64
+		moves   bool
+	}{
+		"a restart":     {30 * time.Second, 1 << 20, false},
+		"a long outage": {2 * returnTime, 1 << 20, true},
+		"a small queue": {30 * time.Second, 6000, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				g := newGenerators()
+				f, reg := newForwarder(g, tt.queue)
+				for second := range int(tt.absence.Seconds()) + 20 {
+					g.setDown("g1", second >= 10 && second < 10+int(tt.absence.Seconds()))
+					f.Forward("a", export(t, second, 30), all)
+					time.Sleep(time.Second)
+				}
+				f.Close()
+				if want := int(tt.absence.Seconds()) + 49; len(g.spans) != want || (g.moved > 0) != tt.moves {
+					t.Errorf("got %d traces and %d moves, want %d traces, and moves: %v", len(g.spans), g.moved, want, tt.moves)
+				}
+				const dropped = "tempod_distributor_metrics_generator_spans_dropped_total"
+				if n, err := testutil.GatherAndCount(reg, dropped); n > 0 || err != nil {
+					t.Errorf("got %d series of dropped spans and the error %v, want none", n, err)
+				}
+			})
+		})
+	}
 }
 
 func TestOmittedTracesStay(t *testing.T) {
