@@ -34,7 +34,7 @@ func (c *counter) encode(blocks []Block, limit int) (Name, []byte) {
 	}
 	if name.contents != 0 {
 		fractions := slices.ContainsFunc(c.series, func(x *series) bool { return x.weight != math.Floor(x.weight) })
-		name.contents |= bit(c.names)*hasNames | bit(!fractions)*wholeWeights
+		name.contents |= soughtTwins | bit(c.names)*hasNames | bit(!fractions)*wholeWeights
 		name.contents |= bit(slices.ContainsFunc(blocks, func(b Block) bool { return b.FarTwins })) * hasFarTwins
 	}
 	header := appendNumbers(nil, uint64(c.hour), name.contents, uint64(c.spans), bit(c.joined))

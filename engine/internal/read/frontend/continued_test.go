@@ -192,7 +192,7 @@ func TestLongTracesAreWhole(t *testing.T) {
 		s := longTraces(r).cluster(t, 1+r.Intn(3))
 		s.cached, s.local = seed%3 == 1, seed%7 == 3
 		for h := summary.Hour(querytest.Epoch/int64(time.Hour)) - 48; seed%2 == 0 && h.Start() < querytest.Epoch; h++ {
-			s.summaries = append(s.summaries, fmt.Sprintf("%d/summary-1-%x-0-307ff-1-1", h, h))
+			s.summaries = append(s.summaries, fmt.Sprintf("%d/summary-1-%x-0-b07ff-1-1", h, h))
 		}
 		s.beforeJob = func(job *query.Job) {
 			if !job.Recent && len(job.Summaries) > 0 {

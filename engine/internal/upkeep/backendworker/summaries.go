@@ -149,24 +149,36 @@ func (s *summarizer) forget(visible []*block.Meta, hours map[summary.Hour]*hourB
 
 // removeOutdated leaves at most one summary for each hour, and marks those hours. It need not wait for readers, who
 // scan what they cannot find. The names and IDs of a deleted trace thus go as soon as its block is rewritten.
+//
+// A summary of an earlier release answers no test for roots, so it does not mark its hour. It serves the other queries
+// until the hour has a new summary.
 func (s *summarizer) removeOutdated(ctx context.Context, stored []string, hours map[summary.Hour]*hourBlocks) error {
 	var first error
+	var names, older []summary.Name
 	for _, text := range stored {
-		name, ok := summary.ParseName(text)
-		if !ok { // of a later release
-			continue
+		switch name, ok := summary.ParseName(text); {
+		case !ok: // of a later release
+		case name.SoughtFarTwins():
+			names = append(names, name)
+		default:
+			older = append(older, name)
 		}
+	}
+	for _, name := range slices.Concat(names, older) {
 		if b := hours[name.Hour]; b.has(name.Host) && !b.summarized {
 			current, err := s.isCurrent(ctx, name, b)
-			b.summarized, first = current || err != nil, cmp.Or(first, err)
+			stays := current || err != nil
+			b.summarized, first = stays && name.SoughtFarTwins(), cmp.Or(first, err)
 			if b.summarized {
 				s.noteSummarized(b)
+			}
+			if stays {
 				continue
 			}
 		}
 		s.changed = true
 		delete(s.checked, name)
-		first = cmp.Or(first, s.w.b.Delete(ctx, s.tenant+"/"+text))
+		first = cmp.Or(first, s.w.b.Delete(ctx, s.tenant+"/"+name.String()))
 	}
 	return first
 }

@@ -1,14 +1,25 @@
 package backendworker
 
 import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"fmt"
 	"math/rand"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/klauspost/compress/zstd"
+
+	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/engine/internal/query/executor"
 	querymetrics "github.com/ringctl/ringctl/engine/internal/query/metrics"
+	"github.com/ringctl/ringctl/engine/internal/query/summary"
 	"github.com/ringctl/ringctl/engine/internal/storage/catalog/catalogtest"
+	"github.com/ringctl/ringctl/engine/internal/support/checksum"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
@@ -76,5 +87,67 @@ func TestSummariesShowNoFalseRoot(t *testing.T) {
 		if roots, opened := s.countRoots(); roots != hours+1 || opened > 4 {
 			t.Errorf("seed %d: got %v roots from %d blocks, want %d from at most 4", seed, roots, opened, hours+1)
 		}
+	}
+}
+
+// asOfEarlierRelease returns a summary without the bit that says that its builder has looked for twins.
+func asOfEarlierRelease(t *testing.T, name string, data []byte) (string, []byte) {
+	t.Helper()
+	host, rest, _ := strings.Cut(name, "/")
+	const format = summary.Prefix + "1-%x-%x-%x-%x-%x"
+	var hour, blocks, contents, size, sum uint64
+	_, err := fmt.Sscanf(rest, format, &hour, &blocks, &contents, &size, &sum)
+	header, ofHeader := zstd.DecodeTo(nil, data[:size])
+	if err := errors.Join(err, ofHeader); err != nil {
+		t.Fatal(err)
+	}
+	start := func(contents uint64) []byte { return binary.AppendUvarint(binary.AppendUvarint(nil, hour), contents) }
+	header = zstd.EncodeTo(nil, append(start(contents&^(1<<19)), header[len(start(contents)):]...))
+	rest = fmt.Sprintf(format, hour, blocks, contents&^(1<<19), len(header), checksum.Of(header))
+	return host + "/" + rest, append(header, data[size:]...)
+}
+
+func TestSummariesOfEarlierReleasesAreReplaced(t *testing.T) {
+	s, ctx := newSimulation(t, 0).clone(t), t.Context()
+	var b trace.Builder
+	at := uint64(launch.Truncate(time.Hour).Add(-210 * time.Minute).UnixNano())
+	b.AddSpan(&trace.Span{TraceID: catalogtest.TraceID(1), SpanID: trace.SpanID{1}, Start: at, End: at + 1})
+	catalogtest.UploadOTLP(t, s.b, "t", s.now, b.Append(nil))
+	// cycle returns the summaries that readers see afterwards, and how many blocks a test for roots then opens.
+	cycle := func(minSummarized int64) (names []string, opened int64) {
+		w := s.worker()
+		w.minSummarized = minSummarized
+		for range 3 {
+			s.wait(10 * time.Minute)
+			err := w.Maintain(ctx)
+			if _, ofSummaries := w.summarize(ctx); errors.Join(err, ofSummaries) != nil {
+				t.Fatal(err, ofSummaries)
+			}
+		}
+		s.wait(time.Minute)
+		roots, opened := s.countRoots()
+		if roots != 1 {
+			t.Errorf("got %v roots, want 1", roots)
+		}
+		return s.reader.Summaries("t"), opened
+	}
+	current, opened := cycle(0)
+	if len(current) != 1 || opened != 0 {
+		t.Fatalf("got the summaries %v and %d opened blocks, want one and none", current, opened)
+	}
+	data, err := bucket.ReadAll(ctx, s.b, "t/"+current[0], maxSummary)
+	if err != nil {
+		t.Fatal(err)
+	}
+	old, data := asOfEarlierRelease(t, current[0], data)
+	err = errors.Join(s.b.Delete(ctx, "t/"+current[0]), s.b.Put(ctx, "t/"+old, bytes.NewReader(data), int64(len(data))))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if names, opened := cycle(minSummarized); !slices.Equal(names, []string{old}) || opened != 1 {
+		t.Errorf("before the hour is due: got %v and %d opened blocks, want %s and a scan", names, opened, old)
+	}
+	if names, opened := cycle(0); !slices.Equal(names, current) || opened != 0 {
+		t.Errorf("got %v and %d opened blocks, want %v and none", names, opened, current)
 	}
 }
