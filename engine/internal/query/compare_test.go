@@ -20,7 +20,7 @@ func TestCompareAgainstReference(t *testing.T) {
 	whole, cut := 0, 0
 	for seed := range testsize.Of(int64(15)) {
 		r := rand.New(rand.NewSource(seed))
-		otlp := querytest.Random(seed, 30)
+		otlp := querytest.Traces(seed, 30)
 		if seed%3 == 1 {
 			otlp = querytest.RandomKeys(seed, 40, 300)
 		}

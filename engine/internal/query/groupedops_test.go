@@ -19,7 +19,7 @@ func TestOperatorsOnGroupsAgainstReference(t *testing.T) {
 	for seed := range int64(8) {
 		r := rand.New(rand.NewSource(seed))
 		pick := func(from ...string) string { return from[r.Intn(len(from))] }
-		otlp := querytest.Random(seed, 30)
+		otlp := querytest.Traces(seed, 30)
 		reference, err := querytest.NewReference(otlp)
 		if err != nil {
 			t.Fatal(err)

@@ -187,7 +187,7 @@ func TestLimitedSearch(t *testing.T) {
 	limited := 0
 	for seed := range testsize.Of(int64(20)) {
 		r := rand.New(rand.NewSource(seed))
-		sources := spread(t, r, querytest.Random(seed, 60))
+		sources := spread(t, r, querytest.Traces(seed, 60))
 		for range 30 {
 			req := search.Request{Query: querytest.RandomQuery(r), Limit: 10_000}
 			all, err := querytest.RunSearch(t.Context(), sources, req)

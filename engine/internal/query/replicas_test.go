@@ -61,7 +61,7 @@ func TestEveryIDIsInOneShare(t *testing.T) {
 func TestSharesAddUp(t *testing.T) {
 	for seed := range int64(10) {
 		r := rand.New(rand.NewSource(seed))
-		sources := spread(t, r, querytest.Random(seed, 40))
+		sources := spread(t, r, querytest.Traces(seed, 40))
 		text := "{ .a != nil } | by(name) | count() > 0"
 		want := querytest.Canonical(find(t, sources, search.Request{Query: text, Limit: 1000}))
 		sum := &search.Result{}
@@ -127,7 +127,7 @@ func TestRecentBlocksOfTwoReplicas(t *testing.T) {
 	hits := 0
 	for seed := range testsize.Of(int64(12)) {
 		r := rand.New(rand.NewSource(seed))
-		otlp := querytest.Random(seed, 40)
+		otlp := querytest.Traces(seed, 40)
 		d := &byToken{r, [2]*querytest.MemoryBuilder{{}, {}}, [2]*querytest.MemoryBuilder{{}, {}}}
 		for _, m := range otlp {
 			if err := trace.Walk(m, d); err != nil {
@@ -210,7 +210,7 @@ func TestReplicasCountTheirSpans(t *testing.T) {
 	for seed := range int64(12) {
 		r := rand.New(rand.NewSource(seed))
 		d := &anywhere{byToken{r, [2]*querytest.MemoryBuilder{{}, {}}, [2]*querytest.MemoryBuilder{{}, {}}}}
-		for _, m := range querytest.Random(seed, 40) {
+		for _, m := range querytest.Traces(seed, 40) {
 			if err := trace.Walk(m, d); err != nil {
 				t.Fatal(err)
 			}

@@ -38,7 +38,7 @@ func conditionsAround(x *search.Trace) (texts []string) {
 func TestConditionsOnSplitTracesAgainstReference(t *testing.T) {
 	testsize.NotShort(t)
 	for seed := range testsize.Of(int64(30)) {
-		r, otlp := rand.New(rand.NewSource(seed)), querytest.Random(seed, 15)
+		r, otlp := rand.New(rand.NewSource(seed)), querytest.Traces(seed, 15)
 		sources := spread(t, r, otlp)
 		reference, err := querytest.NewReference(otlp)
 		all, failed := querytest.RunSearch(t.Context(), sources, search.Request{Query: "{ }"})
@@ -64,7 +64,7 @@ func TestConditionsOnSplitTracesAgainstReference(t *testing.T) {
 
 func TestMetricsThatTestTheRootAgainstReference(t *testing.T) {
 	for seed := range testsize.Of(int64(30)) {
-		otlp := querytest.Random(seed, 15)
+		otlp := querytest.Traces(seed, 15)
 		sources := spread(t, rand.New(rand.NewSource(seed)), otlp)
 		reference, err := querytest.NewReference(otlp)
 		all, failed := querytest.RunSearch(t.Context(), sources, search.Request{Query: "{ }"})

@@ -192,7 +192,7 @@ func TestBoundedTagsAreTheFirst(t *testing.T) {
 	ctx := context.Background()
 	for seed := range int64(40) {
 		r := rand.New(rand.NewSource(seed))
-		sources := spread(t, r, querytest.Random(seed, 30))
+		sources := spread(t, r, querytest.Traces(seed, 30))
 		for _, tag := range tagsOfRandom {
 			if tag == "traceDuration" || tag == "span:childCount" {
 				continue // differs between the parts of a trace

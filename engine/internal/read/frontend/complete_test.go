@@ -25,7 +25,7 @@ func TestLimitedSearchReturnsCompleteTraces(t *testing.T) {
 	compared := 0
 	for seed := range int64(8) {
 		r := rand.New(rand.NewSource(seed))
-		s := scatter(t, r, querytest.Random(seed, 40))
+		s := scatter(t, r, querytest.Traces(seed, 40))
 		for range testsize.Of(25) {
 			req := search.Request{Query: querytest.RandomQuery(r), Limit: 10000}
 			all, err := querytest.RunSearch(t.Context(), s.sources(), req)

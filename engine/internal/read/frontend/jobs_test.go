@@ -335,7 +335,7 @@ func TestWholeTracesAcrossJobs(t *testing.T) {
 	hits := 0
 	for seed := range int64(12) {
 		r := rand.New(rand.NewSource(seed))
-		s := scatter(t, r, querytest.Random(seed, 40))
+		s := scatter(t, r, querytest.Traces(seed, 40))
 		s.local, s.cached = seed%5 == 4, seed%3 == 1
 		for range testsize.Of(25) {
 			text := querytest.RandomQuery(r)
@@ -382,7 +382,7 @@ func ringsOfOwners() *querier.Rings {
 func TestEmptyReplica(t *testing.T) {
 	lost := 0
 	for seed := range int64(6) {
-		s := scatter(t, rand.New(rand.NewSource(seed)), querytest.Random(seed, 40))
+		s := scatter(t, rand.New(rand.NewSource(seed)), querytest.Traces(seed, 40))
 		req := search.Request{Query: "{ } > { }", Limit: 10000}
 		want, err := querytest.RunSearch(t.Context(), s.sources(), req)
 		if err != nil || len(want.Traces) == 0 {
@@ -431,7 +431,7 @@ func TestSpansCountOnce(t *testing.T) {
 	points := 0
 	for seed := range int64(10) {
 		r := rand.New(rand.NewSource(seed))
-		s := scatter(t, r, querytest.Random(seed, 40))
+		s := scatter(t, r, querytest.Traces(seed, 40))
 		s.local, s.cached = seed%5 == 4, seed%3 == 1
 		for range testsize.Of(30) {
 			text := querytest.RandomMetrics(r)
@@ -463,7 +463,7 @@ func TestSpansCountOnce(t *testing.T) {
 func TestRootsAcrossJobs(t *testing.T) {
 	for seed := range testsize.Of(int64(10)) {
 		r := rand.New(rand.NewSource(seed))
-		s := scatter(t, r, querytest.Random(seed, 40))
+		s := scatter(t, r, querytest.Traces(seed, 40))
 		s.local, s.cached = seed%5 == 4, seed%3 == 1
 		for _, spans := range []string{"{ }", "{ status = error }", "{ nestedSetParent >= 0 }"} {
 			const function = " | count_over_time() by (trace:rootName, trace:rootService)"

@@ -86,7 +86,7 @@ func TestPagesFollowTheOrderWhileSpansMove(t *testing.T) {
 	pages := 0
 	for seed := range testsize.Of(int64(6)) {
 		r := rand.New(rand.NewSource(seed))
-		otlp := querytest.Random(seed, 40)
+		otlp := querytest.Traces(seed, 40)
 		layouts := []*scattered{scatter(t, r, otlp), scatter(t, r, otlp), scatter(t, r, otlp)}
 		layouts[1].local, layouts[2].cached = true, true
 		for i := range 18 {

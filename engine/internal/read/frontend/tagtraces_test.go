@@ -34,7 +34,7 @@ func TestTagsOfWholeTracesAcrossJobs(t *testing.T) {
 	}
 	for seed := range int64(12) {
 		r := rand.New(rand.NewSource(seed))
-		s := scatter(t, r, querytest.Random(seed, 40))
+		s := scatter(t, r, querytest.Traces(seed, 40))
 		s.local, s.cached = seed%5 == 4, seed%3 == 1
 		if seed%2 == 0 {
 			s.rings = ringsOfOwners()

@@ -29,7 +29,7 @@ func TestCompareReusesBlocks(t *testing.T) {
 		nameless.SetScope(&trace.Group{})
 		start := uint64(querytest.Epoch + int64(30*time.Minute))
 		nameless.AddSpan(&trace.Span{TraceID: trace.ID{1}, SpanID: trace.SpanID{1}, Start: start, End: start})
-		otlp := append(querytest.Random(seed, 200), nameless.Append(nil))
+		otlp := append(querytest.Traces(seed, 200), nameless.Append(nil))
 		reference, err := querytest.NewReference(otlp)
 		if err != nil {
 			t.Fatal(err)

@@ -152,7 +152,7 @@ func TestEveryPairOfFields(t *testing.T) {
 func TestRandomQueriesOnSplitTraces(t *testing.T) {
 	for seed := range testsize.Of(int64(5)) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
-			r, otlp := rand.New(rand.NewSource(seed)), querytest.Random(seed, 40)
+			r, otlp := rand.New(rand.NewSource(seed)), querytest.Traces(seed, 40)
 			at := newSplitPlaces(t, r, otlp)
 			reference, err := querytest.NewReference(otlp)
 			if err != nil {
@@ -188,7 +188,7 @@ func (p splitPlaces) checkValues(t *testing.T, spans, tag string) {
 
 func TestTagsOfWholeTracesOnSplitTraces(t *testing.T) {
 	for seed := range testsize.Of(int64(5)) {
-		at := newSplitPlaces(t, rand.New(rand.NewSource(seed)), querytest.Random(seed, 40))
+		at := newSplitPlaces(t, rand.New(rand.NewSource(seed)), querytest.Traces(seed, 40))
 		at.checkValues(t, "", "trace:duration")
 		for _, spans := range []string{
 			"{ status = error }", "{ rootName = name }", "{ trace:duration < 2 * duration }", "{ nestedSetParent < 0 }",
