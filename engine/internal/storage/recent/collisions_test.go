@@ -11,7 +11,8 @@ import (
 
 // namedAlike returns a span that differs from the others of this function only in its name.
 func namedAlike(n int) *trace.Span {
-	return &trace.Span{TraceID: trace.ID{1}, SpanID: trace.SpanID{1}, Start: 1e18, End: 1e18, Name: []byte(strconv.Itoa(n))}
+	name := []byte(strconv.Itoa(n))
+	return &trace.Span{TraceID: trace.ID{1}, SpanID: trace.SpanID{1}, Start: 1e18, End: 1e18, Name: name}
 }
 
 func exportOfAlike(numbers ...int) []byte {
