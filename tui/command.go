@@ -52,6 +52,8 @@ func commands() []command {
 		{[]string{"partition"}, partitionIDs, "show a partition", runPartition},
 		{[]string{"whatif", "simulate"}, instanceIDs, "simulate stopping instances", runWhatIf},
 		{[]string{"trace"}, noArguments, "show the trace with an ID", runTrace},
+		{[]string{"queries"}, noArguments, "list and cancel running queries",
+			func(m *Model, _ []string) tea.Cmd { return m.showQueries() }},
 		{[]string{"tenant"}, noArguments, "search the traces of another tenant", runTenant},
 		{[]string{"environment", "env"}, noArguments, "limit traces to an environment", runEnvironment},
 		{[]string{"namespace", "ns"}, noArguments, "limit traces to a namespace", runNamespace},

@@ -11,6 +11,7 @@ import (
 // helpKeys are the keys of all screens.
 var helpKeys = []screen.Hint{
 	{Key: "1-9, tab", Does: "screens"},
+	{Key: "Q", Does: "running queries"},
 	{Key: "j k g G", Does: "down, up, top, bottom"},
 	{Key: "^d ^u", Does: "half a page down, up"},
 	{Key: "enter, esc", Does: "open, back"},

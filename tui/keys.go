@@ -64,6 +64,9 @@ func (m *Model) onPromptKey(key, text string) tea.Cmd {
 			p.input.Remember()
 			return m.runCommand(p.input.Value())
 		}
+		if mode == promptCancel {
+			return m.cancelQueries(p.cancel, p.reason.Value())
+		}
 		if mode == promptQuery {
 			p.query.Remember()
 			return m.session.query(p.query.Value(), m.now)
@@ -85,6 +88,8 @@ func (m *Model) onGlobalKey(key string) tea.Cmd {
 		return nil
 	}
 	switch key {
+	case "Q":
+		return m.showQueries()
 	case "q":
 		return m.quit()
 	case "?":

@@ -95,7 +95,8 @@ func (m *Model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	cmd := m.route(msg)
 	details := m.session.readDetailsIfDue(m.now)
 	m.session.sync()
-	return m, tea.Batch(cmd, details, m.session.searchIfDue(m.now), m.session.exploreIfDue(m.now), m.readCompletions())
+	return m, tea.Batch(cmd, details, m.session.searchIfDue(m.now), m.session.exploreIfDue(m.now),
+		m.readCompletions(), m.readQueriesIfDue())
 }
 
 func (m *Model) route(msg tea.Msg) tea.Cmd {
@@ -147,6 +148,10 @@ func (m *Model) route(msg tea.Msg) tea.Cmd {
 		}
 	case traceMsg:
 		s.onTrace(msg)
+	case queriesMsg:
+		m.onQueries(msg)
+	case cancelledMsg:
+		m.notify(msg.text)
 	case demoMsg:
 		return m.onDemo(msg)
 	case planMsg:
@@ -229,6 +234,8 @@ func (m *Model) act(a screen.Action) tea.Cmd {
 		return m.copy(a)
 	case screen.ReadLog:
 		return m.session.openLog(a)
+	case screen.CancelQueries:
+		m.askToCancel(a)
 	case screen.Notify:
 		m.notify(a.Text)
 	default:

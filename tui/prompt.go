@@ -1,9 +1,11 @@
 package tui
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
+	"github.com/ringctl/ringctl/tui/screen"
 	"github.com/ringctl/ringctl/tui/viewmodel"
 	"github.com/ringctl/ringctl/tui/widget"
 )
@@ -16,6 +18,8 @@ type prompt struct {
 	query    widget.Input     // has a history of its own
 	previous viewmodel.Filter // restored by esc
 	note     string           // precedes the number of choices for a query
+	reason   widget.Input
+	cancel   screen.CancelQueries
 }
 
 type promptMode int
@@ -25,6 +29,7 @@ const (
 	promptCommand
 	promptFilter
 	promptQuery
+	promptCancel // takes the reason for cancelling queries
 )
 
 // maxQuery bounds the characters of a query.
@@ -32,10 +37,14 @@ const maxQuery = 16 << 10
 
 // line returns the input of the current mode.
 func (p *prompt) line() *widget.Input {
-	if p.mode == promptQuery {
+	switch p.mode {
+	case promptQuery:
 		return &p.query
+	case promptCancel:
+		return &p.reason
+	default:
+		return &p.input
 	}
-	return &p.input
 }
 
 func (p *prompt) open(mode promptMode, text string) {
@@ -52,6 +61,10 @@ const maxChoices = 10
 func (p *prompt) view(footer, body widget.Canvas, describe func(choice string) string) {
 	t, in := footer.Theme, p.line()
 	sign := map[promptMode]string{promptCommand: ":", promptFilter: "/", promptQuery: "TraceQL or ID: "}[p.mode]
+	if p.mode == promptCancel {
+		subject := cmp.Or(p.cancel.ID, "all queries") + " of " + footer.Fit(p.cancel.Tenant, footer.W/4)
+		sign = "Enter cancels " + subject + ". Reason: "
+	}
 	x := footer.Text(1, 0, t.Accent, sign)
 	field := footer.Sub(x, 0, footer.W-x-1, 1)
 	scroll := max(in.Cursor()-field.W+2, 0) // keeps the cursor visible

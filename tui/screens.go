@@ -48,6 +48,7 @@ type screens struct {
 	waterfall  screen.Waterfall
 	owners     screen.Owners
 	tenants    screen.Tenants
+	queries    screen.Queries
 
 	services, operations screen.Services
 	differences          screen.Differences
@@ -64,14 +65,17 @@ func (s *screens) panes() map[string]pane {
 	return map[string]pane{
 		"overview": &s.overview, "ring": &s.ring, "partitions": &s.partitions, "views": &s.views,
 		"doctor": &s.doctor, "events": &s.events, "whatif": &s.whatif, "instance": &s.detail, "partition": &s.detail, "log": &s.log,
-		"traces": &s.traces, "trace": &s.waterfall, "owners": &s.owners, "tenants": &s.tenants,
+		"traces": &s.traces, "trace": &s.waterfall, "owners": &s.owners, "tenants": &s.tenants, "queries": &s.queries,
 		"services": &s.services, "operations": &s.operations, "differences": &s.differences, "origins": &s.origins,
 	}
 }
 
 func (s *screens) pane() pane { return s.panes()[s.current] }
 
-func (s *screens) showsTraces() bool { return s.tab() == "traces" || s.current == "trace" }
+// showsRings is false for the screens of traces and queries, which do not depend on the rings.
+func (s *screens) showsRings() bool {
+	return s.tab() != "traces" && s.current != "trace" && s.current != "queries"
+}
 
 // tab returns the name of the current tab, or that of a screen without one.
 func (s *screens) tab() string {

@@ -24,6 +24,7 @@ type session struct {
 	traffic  *traffic
 	loads    *loads
 	details  *details
+	queries  *queries
 	logs     logs
 	screens  screens
 	// search and lookup are the latest requests for traces.
@@ -42,6 +43,8 @@ func newSession(parent context.Context, src Source, o *Options, ids *requests) *
 	s.logs = logs{ctx: ctx, source: src, requests: ids}
 	s.screens.current, s.screens.traces.Tenant = "overview", s.about.Tenant
 	s.exploring.source, s.screens.traces.Explores = s.about.Traces, s.about.Traces != nil
+	s.queries = new(queries)
+	s.queries.source, _ = s.about.Traces.(querySource)
 	s.screens.whatif.Flags = s.about.Flags
 	return s
 }
@@ -62,8 +65,8 @@ func (s *session) close() {
 	s.timeline.stream.close()
 }
 
-// usable reports whether the current screen has something to show. Traces do not depend on the rings.
-func (s *session) usable() bool { return s.timeline.shown != nil || s.screens.showsTraces() }
+// usable reports whether the current screen has something to show.
+func (s *session) usable() bool { return s.timeline.shown != nil || !s.screens.showsRings() }
 
 // sync passes new data to the screens.
 func (s *session) sync() {

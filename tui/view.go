@@ -67,7 +67,7 @@ func (m *Model) draw() string {
 		m.waiting(body)
 	} else {
 		s.screens.pane().View(body, env)
-		if !s.screens.showsTraces() && s.timeline.stale(m.now) {
+		if s.screens.showsRings() && s.timeline.stale(m.now) {
 			body.Dim(t.Faint)
 		}
 	}
@@ -241,8 +241,8 @@ func (m *Model) page() string {
 		return "log " + s.log.Subject().Pod
 	case "trace":
 		return "trace"
-	case "owners":
-		return "owners"
+	case "owners", "queries":
+		return s.current
 	}
 	return ""
 }
@@ -265,6 +265,8 @@ func (m *Model) tabs(c widget.Canvas) {
 	}
 	if page := m.page(); page != "" {
 		c.In(x, 0, c.W-x, t.Strong, t.Glyph.Pointer+" "+page)
+	} else if m.session.queries.source != nil && x+len("Q Queries") <= c.W {
+		c.Text(c.Text(x, 0, t.Accent, "Q")+1, 0, t.Dim, "Queries")
 	}
 }
 

@@ -594,6 +594,81 @@ paths:
             text/plain: {}
           description: What went wrong
       summary: Draw a view for the page at /; its parameters and markup may change
+  /api/queries:
+    get:
+      parameters:
+        - description: The tenant, with multitenancy_enabled. Queries accept several, separated by |.
+          in: header
+          name: X-Scope-OrgID
+          required: false
+          schema:
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/QueryList'
+          description: Success
+        default:
+          content:
+            text/plain: {}
+          description: What went wrong
+      summary: List the running queries of all query-frontends
+  /api/queries/{queryID}:
+    delete:
+      parameters:
+        - description: The ID of a running query.
+          in: path
+          name: queryID
+          required: true
+          schema:
+            type: string
+        - description: The tenant, with multitenancy_enabled. Queries accept several, separated by |.
+          in: header
+          name: X-Scope-OrgID
+          required: false
+          schema:
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/CancelRequest'
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Query'
+          description: Success
+        default:
+          content:
+            text/plain: {}
+          description: What went wrong
+      summary: Cancel a query
+  /api/queries/recent:
+    get:
+      parameters:
+        - description: The tenant, with multitenancy_enabled. Queries accept several, separated by |.
+          in: header
+          name: X-Scope-OrgID
+          required: false
+          schema:
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/QueryFormList'
+          description: Success
+        default:
+          content:
+            text/plain: {}
+          description: What went wrong
+      summary: List the finished queries by their form
   /api/ring/v1/node:
     get:
       parameters: []
@@ -2138,6 +2213,12 @@ components:
         - buildUser
         - goVersion
       type: object
+    CancelRequest:
+      additionalProperties: false
+      properties:
+        reason:
+          type: string
+      type: object
     Change:
       additionalProperties: false
       properties:
@@ -2610,6 +2691,8 @@ components:
           type:
             - "null"
             - array
+        keepsJournal:
+          type: boolean
         keepsRecords:
           type: boolean
         leases:
@@ -3295,6 +3378,248 @@ components:
       properties:
         reason:
           type: string
+      type: object
+    Query:
+      additionalProperties: false
+      properties:
+        ageSeconds:
+          type: number
+        caller:
+          additionalProperties: false
+          properties:
+            address:
+              type: string
+            dashboard:
+              type: string
+            forwardedFor:
+              type: string
+            panel:
+              type: string
+            user:
+              type: string
+          type: object
+        cost:
+          additionalProperties: false
+          properties:
+            inspectedBytes:
+              type: integer
+            inspectedSpans:
+              type: integer
+            jobSeconds:
+              type: number
+            storageRequests:
+              type: integer
+          required:
+            - jobSeconds
+            - inspectedSpans
+            - inspectedBytes
+            - storageRequests
+          type: object
+        end:
+          type: string
+        form:
+          type: string
+        frontend:
+          type: string
+        id:
+          type: string
+        jobs:
+          type: integer
+        jobsDone:
+          type: integer
+        kind:
+          type: string
+        start:
+          type: string
+        tenant:
+          type: string
+        text:
+          type: string
+      required:
+        - id
+        - frontend
+        - tenant
+        - kind
+        - caller
+        - text
+        - form
+        - ageSeconds
+        - jobsDone
+        - jobs
+        - cost
+      type: object
+    QueryFormList:
+      additionalProperties: false
+      properties:
+        forms:
+          items:
+            additionalProperties: false
+            properties:
+              caller:
+                additionalProperties: false
+                properties:
+                  address:
+                    type: string
+                  dashboard:
+                    type: string
+                  forwardedFor:
+                    type: string
+                  panel:
+                    type: string
+                  user:
+                    type: string
+                type: object
+              cost:
+                additionalProperties: false
+                properties:
+                  inspectedBytes:
+                    type: integer
+                  inspectedSpans:
+                    type: integer
+                  jobSeconds:
+                    type: number
+                  storageRequests:
+                    type: integer
+                required:
+                  - jobSeconds
+                  - inspectedSpans
+                  - inspectedBytes
+                  - storageRequests
+                type: object
+              count:
+                type: integer
+              failed:
+                type: integer
+              form:
+                type: string
+              kind:
+                type: string
+              last:
+                type: string
+              longestSeconds:
+                type: number
+              rangeSeconds:
+                type: number
+              tenant:
+                type: string
+              text:
+                type: string
+            required:
+              - tenant
+              - kind
+              - form
+              - count
+              - failed
+              - longestSeconds
+              - last
+              - cost
+              - text
+              - caller
+              - rangeSeconds
+            type: object
+          type:
+            - "null"
+            - array
+        missing:
+          items:
+            type: string
+          type:
+            - "null"
+            - array
+        since:
+          type: string
+        truncated:
+          type: boolean
+      required:
+        - forms
+        - since
+      type: object
+    QueryList:
+      additionalProperties: false
+      properties:
+        missing:
+          items:
+            type: string
+          type:
+            - "null"
+            - array
+        omitted:
+          type: integer
+        queries:
+          items:
+            additionalProperties: false
+            properties:
+              ageSeconds:
+                type: number
+              caller:
+                additionalProperties: false
+                properties:
+                  address:
+                    type: string
+                  dashboard:
+                    type: string
+                  forwardedFor:
+                    type: string
+                  panel:
+                    type: string
+                  user:
+                    type: string
+                type: object
+              cost:
+                additionalProperties: false
+                properties:
+                  inspectedBytes:
+                    type: integer
+                  inspectedSpans:
+                    type: integer
+                  jobSeconds:
+                    type: number
+                  storageRequests:
+                    type: integer
+                required:
+                  - jobSeconds
+                  - inspectedSpans
+                  - inspectedBytes
+                  - storageRequests
+                type: object
+              end:
+                type: string
+              form:
+                type: string
+              frontend:
+                type: string
+              id:
+                type: string
+              jobs:
+                type: integer
+              jobsDone:
+                type: integer
+              kind:
+                type: string
+              start:
+                type: string
+              tenant:
+                type: string
+              text:
+                type: string
+            required:
+              - id
+              - frontend
+              - tenant
+              - kind
+              - caller
+              - text
+              - form
+              - ageSeconds
+              - jobsDone
+              - jobs
+              - cost
+            type: object
+          type:
+            - "null"
+            - array
+      required:
+        - queries
       type: object
     Ring:
       additionalProperties: false

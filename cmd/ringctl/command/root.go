@@ -68,7 +68,7 @@ func newRootCommand(f *cli.Factory) *cobra.Command {
 	addGroup(root, "show", "Show:", append(show.Commands(f), history.NewCommand(f))...)
 	addGroup(root, "check", "Check:", check.Commands(f, unknownCommand)...)
 	addGroup(root, "change", "Change:", change.Commands(f)...)
-	addGroup(root, "traces", "Traces:", traces.NewCommand(f))
+	addGroup(root, "traces", "Traces:", traces.NewCommand(f), traces.NewQueriesCommand(f))
 	addGroup(root, "other", "Other:", show.NewServeCommand(f), contexts.NewCommand(f), guard.NewCommand(f),
 		newVersionCommand(f), newCompletionCommand(f), newManCommand(f))
 	addGroup(root, "other", "", f.Env.Extra...)

@@ -30,6 +30,7 @@ import (
 func init() {
 	kinds["TraceSearch"], kinds["Trace"] = &traceclient.Results{}, traces.LinkedTrace{}
 	kinds["TraceTransfer"] = traceclient.Transfer{}
+	kinds["QueryList"], kinds["QueryFormList"] = &traceapi.QueryList{}, &traceapi.QueryFormList{}
 	kinds["TraceLosses"] = &traceapi.LossList{}
 	kinds["TraceDeletion"], kinds["TraceDeletions"], kinds["TracePinList"] = document.TraceDeletion{}, &traceapi.DeletionList{}, []traceapi.Pin{}
 }

@@ -1,6 +1,7 @@
 package ringapi
 
 import (
+	"encoding/json"
 	"time"
 )
 
@@ -61,6 +62,8 @@ type Node struct {
 	// Absent are the disks with spans that its queries cannot read. KeepsRecords says that the list covers all rings.
 	Absent       []Absence `json:"absent,omitempty"`
 	KeepsRecords bool      `json:"keepsRecords,omitempty"`
+	// KeepsJournal is true if it adds changes to the journal of the cluster.
+	KeepsJournal bool `json:"keepsJournal,omitempty"`
 	// OutdatedIn names the rings in which it holds spans from before a long outage. Other replicas count in its place.
 	OutdatedIn []string `json:"outdatedIn,omitempty"`
 	// FillingDisks are those of its disks that are full, or will be within three days.
@@ -132,6 +135,8 @@ type NodeRequest struct {
 	Blocks *BlockQuery `json:"blocks,omitempty"`
 	// KafkaPartition requests [Node].NothingToRead.
 	KafkaPartition *int32 `json:"kafkaPartition,omitempty"`
+	// Queries is a call between query-frontends about their queries. It has a response of its own.
+	Queries *json.RawMessage `json:"queries,omitempty"`
 }
 
 // Act holds the author and the reason of a change, in the words of the caller.

@@ -73,6 +73,8 @@ type Read struct {
 	LeftPadTraceIDs bool `yaml:"left_pad_trace_ids"`
 	// AllowPartialResults returns results that lack data instead of an error, although Grafana shows them as complete.
 	AllowPartialResults bool `yaml:"allow_partial_results"`
+	// BlockedQueries refuses the queries that match one of its entries.
+	BlockedQueries []BlockedQuery `yaml:"blocked_queries,omitempty"`
 }
 
 // Compaction configures the retention and compaction of blocks.
@@ -136,6 +138,9 @@ func (l *Limits) Validate() error {
 	}
 	if in.ArtificialDelay > Duration(time.Minute) {
 		add("ingestion.artificial_delay", "must be at most 1m, because senders would time out, got %s", in.ArtificialDelay)
+	}
+	for i := range l.Read.BlockedQueries {
+		l.Read.BlockedQueries[i].validate(i, add)
 	}
 	l.MetricsGenerator.validate(add)
 	l.CostAttribution.validate(add)

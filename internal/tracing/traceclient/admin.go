@@ -88,7 +88,7 @@ func administer[T any](ctx context.Context, c *Client, method, path string, body
 	}
 	resp, err := c.Do(ctx, r)
 	if err != nil {
-		return out, explainRefusal(err)
+		return out, explainRefusal(path, err)
 	}
 	if err := json.Unmarshal(resp.Body, out); err != nil {
 		return new(T), c.unexpected("JSON", err)
@@ -102,7 +102,7 @@ var refusalCodes = map[ringapi.Code]model.Code{
 }
 
 // explainRefusal replaces the JSON of a refusal by its message.
-func explainRefusal(err error) error {
+func explainRefusal(path string, err error) error {
 	failed, ok := errors.AsType[*StatusError](err)
 	if !ok {
 		return err
@@ -114,6 +114,9 @@ func explainRefusal(err error) error {
 	case code == model.CodeRefused:
 		refusal.Hint = "--token-file must hold the token of ring_admin.token_file, " +
 			"or a token with admin access to all tenants"
+	case !known && failed.Status == http.StatusNotFound && !strings.HasPrefix(path, traceapi.Prefix):
+		return model.Fail(model.CodeUsage, "", "this needs a query-frontend of tempod 0.8.0 or later",
+			"this server does not know the path %s", path)
 	case !known && failed.Status == http.StatusNotFound:
 		return model.Fail(model.CodeUsage, "", "on Tempo 3, tempo-cli redact deletes traces",
 			"this server cannot delete or pin traces; it is Tempo, or not a query-frontend")

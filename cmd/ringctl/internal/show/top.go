@@ -29,8 +29,8 @@ func NewTopCommand(f *cli.Factory) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "top",
 		Short: "Open the dashboard",
-		Long: `Open the live dashboard: overview, rings, partitions, views, doctor, events, what-if, traces and tenants.
-Press ? for the keys.
+		Long: `Open the live dashboard: overview, rings, partitions, views, doctor, events, what-if, traces, tenants and
+queries. Press ? for the keys.
 
 ringctl joins the cluster as a guest if the nodes can reach this machine, and polls one node otherwise. :ctx
 switches to another saved cluster.

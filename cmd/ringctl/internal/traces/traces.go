@@ -15,6 +15,9 @@ import (
 	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
+// ringFlags are the flags of all commands that only concern rings.
+const ringFlags = "rf zone-aware extend-writes heartbeat-timeout assume-ready lease-store kafka-config"
+
 // NewCommand groups the commands that work on the traces of tempod or Tempo.
 func NewCommand(f *cli.Factory) *cobra.Command {
 	c := &cobra.Command{
@@ -37,7 +40,7 @@ A partial result is printed, names what is missing, and has the exit code 1.`,
 	c.AddCommand(newTracesMetricsCommand(f), newTracesTagsCommand(f))
 	c.AddCommand(newTracesStatsCommand(f), newTracesDiffCommand(f))
 	return cli.WithRules(c,
-		cli.Unused("rf zone-aware extend-writes heartbeat-timeout assume-ready lease-store kafka-config"),
+		cli.Unused(ringFlags),
 		cli.UnusedWith(cli.DiscoveryFlags, "api otlp"),
 		cli.UnusedWith("since", "start"))
 }

@@ -966,7 +966,21 @@ keys:
         ring_size: number
         span_name_sanitization: any
         trace_id_label_name: any
-      read: {allow_partial_results: switch, engine_bytes_tracking: any, left_pad_trace_ids: switch, max_blocks_per_tag_values_query: number, max_bytes_per_tag_values_query: number, max_condition_groups_per_tag_query: any, max_metrics_duration: any, max_query_bytes: number, max_search_duration: any, metrics_spanonly_fetch: any, span_pruning_awareness: any, span_pruning_enabled: any, unsafe_query_hints: switch}
+      read:
+        allow_partial_results: switch
+        blocked_queries: {form: any, pattern: any, reason: any}
+        engine_bytes_tracking: any
+        left_pad_trace_ids: switch
+        max_blocks_per_tag_values_query: number
+        max_bytes_per_tag_values_query: number
+        max_condition_groups_per_tag_query: any
+        max_metrics_duration: any
+        max_query_bytes: number
+        max_search_duration: any
+        metrics_spanonly_fetch: any
+        span_pruning_awareness: any
+        span_pruning_enabled: any
+        unsafe_query_hints: switch
       storage: {parquet_dedicated_columns: any}
     enable_legacy_overrides: any
     engine_bytes_tracking: any
@@ -1181,6 +1195,7 @@ keys:
     api_timeout: duration
     default_result_limit: number
     default_spans_per_span_set: number
+    log_queries: switch
     log_queries_longer_than: duration
     log_query_request_headers: any
     max_batch_size: any
@@ -1194,7 +1209,7 @@ keys:
     max_retries: any
     max_spans_per_span_set: number
     mcp_server: {enabled: switch}
-    metrics: {concurrent_jobs: any, duration_slo: any, exemplars: any, interval: any, max_duration: duration, max_exemplars: number, max_intervals: any, max_response_series: number, query_backend_after: any, streaming_shards: any, target_bytes_per_job: any, throughput_bytes_slo: any}
+    metrics: {concurrent_jobs: any, duration_slo: duration, exemplars: any, interval: any, max_duration: duration, max_exemplars: number, max_intervals: any, max_response_series: number, query_backend_after: any, streaming_shards: any, target_bytes_per_job: any, throughput_bytes_slo: number}
     metrics_max_duration: duration
     multi_tenant_queries_enabled: switch
     page: {enabled: switch, logs_url: any}
@@ -1206,21 +1221,21 @@ keys:
       concurrent_jobs: any
       default_result_limit: number
       default_spans_per_span_set: number
-      duration_slo: any
+      duration_slo: duration
       ingester_shards: any
       max_duration: duration
       max_result_limit: number
       max_spans_per_span_set: number
-      metadata_slo: {duration_slo: any, throughput_bytes_slo: any}
+      metadata_slo: {duration_slo: duration, throughput_bytes_slo: number}
       most_recent_shards: any
       query_backend_after: any
       query_ingesters_until: any
       target_bytes_per_job: any
-      throughput_bytes_slo: any
+      throughput_bytes_slo: number
       timeout: any
     skip_ast_transformations: any
     tolerate_failed_blocks: any
-    trace_by_id: {blocks_per_shard: any, concurrent_shards: any, duration_slo: any, external_enabled: any, hedge_requests_at: any, hedge_requests_up_to: any, query_shards: any, span_pruning_enabled: any, span_pruning_enabled_by_default: any, throughput_bytes_slo: any}
+    trace_by_id: {blocks_per_shard: any, concurrent_shards: any, duration_slo: duration, external_enabled: any, hedge_requests_at: any, hedge_requests_up_to: any, query_shards: any, span_pruning_enabled: any, span_pruning_enabled_by_default: any, throughput_bytes_slo: number}
     url_deny_list: is not supported; block these URLs in a gateway
     weights: {max_regex_conditions: any, max_traceql_conditions: any, request_with_weights: any, retry_with_weights: any}
   ring_admin: {audit_file: any, client_certificates: switch, downscale_without_credential: switch, redaction_without_credential: switch, token_file: any}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/app/buckets"
 	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/app/frontends"
 	"github.com/ringctl/ringctl/engine/internal/app/horizon"
 	"github.com/ringctl/ringctl/engine/internal/app/kafka"
 	"github.com/ringctl/ringctl/engine/internal/app/lifecycle"
@@ -66,6 +67,7 @@ type components struct {
 	builder     *blockbuilder.Builder
 	querier     *querier.Querier
 	frontend    *frontend.Frontend
+	frontends   *frontends.Directory // of a query-frontend that gossips
 	worker      *backendworker.Worker
 	bucketWatch *workers.BucketWatch // of the backend worker
 	generator   *generator.Generator

@@ -7,6 +7,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/admin/mcpserver"
 	"github.com/ringctl/ringctl/engine/internal/app/buckets"
 	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/app/frontends"
 	"github.com/ringctl/ringctl/engine/internal/app/horizon"
 	"github.com/ringctl/ringctl/engine/internal/app/planner"
 	"github.com/ringctl/ringctl/engine/internal/app/server"
@@ -91,7 +92,15 @@ func (e *Engine) openFrontend() error {
 	if results != nil {
 		runner = peer.CachedJobs{Client: e.peers, Cache: results, Release: VersionLine(e.program.Build)}
 	}
+	if e.rings.Cluster != nil {
+		e.frontends = &frontends.Directory{Gossip: e.rings.Cluster}
+	}
+	slos := map[string]frontend.SLO{}
+	for op, slo := range config.SLOs(e.cfg) {
+		slos[op] = frontend.SLO(slo)
+	}
 	e.frontend = frontend.New(frontend.Config{
+		Instance: e.cfg.Instance.ID, SLOs: slos, LogQueries: c.LogQueries, LogHeaders: config.LoggedHeaders(e.cfg),
 		MultiTenant: e.cfg.MultiTenant, SingleTenantQueries: !c.SeveralTenants, Limits: e.limits.For,
 		Started: started, Timeout: c.Timeout, SlowQuery: c.SlowQuery, MaxOutstanding: c.MaxOutstanding,
 		DefaultLimit: c.DefaultLimit, MaxLimit: c.MaxLimit, Memory: e.memory.queries,

@@ -244,6 +244,17 @@ type FrontendConfig struct {
 	MaxExemplars       int `yaml:"max_exemplars"`              // of a metrics result without a hint in the query; at most 100
 	// SlowQuery is the duration from which a query is logged with its requests to object storage; 0 logs none.
 	SlowQuery time.Duration `yaml:"log_queries_longer_than"`
+	// LogQueries logs every query when it ends, with its tenant, text and cost.
+	LogQueries bool `yaml:"log_queries"`
+	// LogHeaders names request headers, separated by commas. If it is set, every query is logged with their values.
+	LogHeaders string `yaml:"log_query_request_headers"`
+
+	Search struct {
+		SLOConfig `yaml:",inline"`
+		Metadata  SLOConfig `yaml:"metadata_slo"` // for the names and values of tags
+	} `yaml:"search"`
+	Metrics   SLOConfig `yaml:"metrics"`
+	TraceByID SLOConfig `yaml:"trace_by_id"`
 
 	maxMetricsInFile, maxSearchInFile bool
 }

@@ -2,6 +2,10 @@ package config
 
 import (
 	"github.com/ringctl/ringctl/engine/internal/bucket"
+	"maps"
+	"slices"
+	"strings"
+	"time"
 )
 
 // ReadsConfig configures how blocks are read from object storage.
@@ -22,6 +26,27 @@ type DiskCacheConfig struct {
 	Path string `yaml:"path"`
 }
 
+// SLOConfig decides which queries count in tempo_query_frontend_queries_within_slo_total.
+type SLOConfig struct {
+	// Duration is the time within which a query meets the SLO; 0 sets none.
+	Duration time.Duration `yaml:"duration_slo"`
+	// Throughput is the rate of inspected bytes per second at which a slower query meets the SLO too; 0 sets none.
+	Throughput float64 `yaml:"throughput_bytes_slo"`
+}
+
+// SLOs returns the objectives by the label op of the metrics.
+func SLOs(c *Config) map[string]SLOConfig {
+	f := &c.Frontend
+	return map[string]SLOConfig{
+		"search": f.Search.SLOConfig, "metadata": f.Search.Metadata, "metrics": f.Metrics, "traces": f.TraceByID,
+	}
+}
+
+// LoggedHeaders returns the names in log_query_request_headers.
+func LoggedHeaders(c *Config) []string {
+	return strings.Fields(strings.ReplaceAll(c.Frontend.LogHeaders, ",", " "))
+}
+
 // Hedging returns the settings of the selected backend.
 func (c *BucketConfig) Hedging() bucket.Hedging {
 	return map[string]bucket.Hedging{"s3": c.S3.Hedging, "gcs": c.GCS.Hedging, "azure": c.Azure.Hedging}[c.Backend]
@@ -36,6 +61,13 @@ func (p *problems) reads(c *Config) {
 	p.check(t.Backend != "local" || t.ReadsConfig == ReadsConfig{},
 		"storage.trace: disk_cache, max_concurrent_reads and read_ahead_bytes need the backend s3, gcs or azure")
 	p.check(c.Frontend.SlowQuery >= 0, "query_frontend.log_queries_longer_than must not be negative")
+	p.check(!slices.ContainsFunc(slices.Collect(maps.Values(SLOs(c))), func(s SLOConfig) bool {
+		return s.Duration < 0 || s.Throughput < 0
+	}), "query_frontend: duration_slo and throughput_bytes_slo must not be negative")
+	for _, name := range LoggedHeaders(c) {
+		p.check(!slices.Contains([]string{"authorization", "proxy-authorization", "cookie"}, strings.ToLower(name)),
+			"query_frontend.log_query_request_headers: %s would put credentials into the log; remove it", name)
+	}
 	err := t.Hedging().Validate()
 	p.check(err == nil, "storage.trace.%s: %v", t.Backend, err)
 	err = c.Overrides.User.Client.Hedging().Validate()

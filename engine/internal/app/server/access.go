@@ -38,6 +38,8 @@ func accessOfPath(r *http.Request) auth.Access {
 		return "" // these take the credential of ring changes
 	case path == "overrides" && r.Method != http.MethodGet && r.Method != http.MethodHead:
 		return auth.Admin
+	case strings.HasPrefix(r.URL.Path, traceapi.Queries) && r.Method != http.MethodGet && r.Method != http.MethodHead:
+		return auth.Admin
 	}
 	return auth.Read
 }

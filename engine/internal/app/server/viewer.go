@@ -34,6 +34,9 @@ func ViewerOf(ctx context.Context) Viewer {
 // SeesAll reports whether the viewer may learn about every tenant.
 func (v Viewer) SeesAll() bool { return !v.confined }
 
+// Tenants returns the tenants of a viewer who does not see all.
+func (v Viewer) Tenants() []string { return v.tenants }
+
 // Sees reports whether the viewer may learn about a tenant.
 func (v Viewer) Sees(tenantID string) bool {
 	return !v.confined || slices.Contains(v.tenants, tenant.WithoutMetadata(tenantID))

@@ -54,6 +54,8 @@ type Node struct {
 	Receiver      *receiver.Receiver
 	Distributor   *distributor.Distributor
 	Frontend      *frontend.Frontend
+	// AnswerQueries serves [ringapi.NodeRequest].Queries.
+	AnswerQueries func(json.RawMessage) (any, error)
 }
 
 // callTimeout bounds the work that ringctl or another node requests in a call. ringctl waits for two seconds.
@@ -78,7 +80,11 @@ func (p *Node) Serve(routes *server.Router) {
 	p.Rings.Cluster.HandleCalls(func(request []byte) (any, error) {
 		granted, err := leases.Handle(request, time.Now())
 		var req ringapi.NodeRequest
-		if json.Unmarshal(request, &req) == nil && req.Flush {
+		_ = json.Unmarshal(request, &req) // err reports an invalid request
+		if req.Queries != nil && p.AnswerQueries != nil {
+			return p.AnswerQueries(*req.Queries)
+		}
+		if req.Flush {
 			for _, r := range p.Replicas {
 				r.RequestFlush()
 			}

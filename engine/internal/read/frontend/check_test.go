@@ -42,7 +42,7 @@ func TestCheckAgreesWithCounts(t *testing.T) {
 		f, routes := frontendOf(c.querier, Config{RefusePartial: c.refuses}), http.NewServeMux()
 		f.Routes(routes)
 		got, err := f.Check(t.Context(), "a")
-		if got != c.want || (err == nil) != (c.want == "") || testutil.CollectAndCount(f.metrics.queries) > 0 {
+		if got != c.want || (err == nil) != (c.want == "") || testutil.CollectAndCount(f.metrics.tenants) > 0 {
 			t.Errorf("got %q and %v, want %q and no query in the metrics", got, err, c.want)
 		}
 		code := call(routes, http.MethodGet, "/api/metrics/query?q={}|rate()").Code

@@ -57,7 +57,7 @@ func slowJobs(take func(ctx context.Context) error) *stub {
 func streamCounts(t *testing.T, queriers *stub) (last *metricsResult, err error) {
 	all := budget.New(0, "")
 	f := frontendOf(queriers, Config{Timeout: time.Hour, Memory: budget.Bounds{All: all, Query: 1e6}})
-	err = f.admit(t.Context(), "metrics", "", func(s *session) (err error) {
+	err = f.serve(t.Context(), "metrics", "", client{}, func(s *session) (err error) {
 		req := metrics.Request{Query: "{ } | count_over_time() by (name)", Instant: true}
 		last, err = s.queryMetrics(req, timeRange{1, 200}, func(*metricsResult) error { return nil })
 		return err
@@ -122,7 +122,7 @@ func TestPassesOfCompareReturnTheirMemory(t *testing.T) {
 		return &query.Response{Metrics: r}, peer.StatusOf(budget.FromContext(ctx).Take(600e3))
 	}
 	f := frontendOf(queriers, Config{Memory: budget.Bounds{Query: 1e6}})
-	err := f.admit(t.Context(), "metrics", "", func(s *session) error {
+	err := f.serve(t.Context(), "metrics", "", client{}, func(s *session) error {
 		req := metrics.Request{Query: "{ } | compare({ status = error })", Step: 10e9}
 		_, err := s.queryMetrics(req, timeRange{querytest.Epoch, querytest.Epoch + 60e9}, nil)
 		return err
@@ -135,7 +135,7 @@ func TestPassesOfCompareReturnTheirMemory(t *testing.T) {
 func TestSlowPartialResultsAreRare(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f, partials := frontendOf(slowJobs(func(context.Context) error { return nil }), Config{}), 0
-		err := f.admit(t.Context(), "metrics", "", func(s *session) error {
+		err := f.serve(t.Context(), "metrics", "", client{}, func(s *session) error {
 			_, err := s.queryMetrics(metrics.Request{Query: "{ } | rate()", Instant: true}, timeRange{1, 200},
 				func(*metricsResult) error { partials++; time.Sleep(time.Second); return nil })
 			return err

@@ -41,6 +41,8 @@ func codeOf(err error) codes.Code {
 	switch {
 	case errors.As(err, &bad):
 		return codes.InvalidArgument
+	case isCancelled(err):
+		return codes.Canceled
 	case errors.Is(err, errNoTenant):
 		return codes.Unauthenticated
 	case errors.Is(err, errNotFound):
@@ -94,6 +96,9 @@ func httpStatus(err error) int {
 
 // message returns the text of an error for the client.
 func message(err error) string {
+	if isCancelled(err) {
+		return err.Error()
+	}
 	if codeOf(err) == codes.DeadlineExceeded {
 		return "the query exceeded query_frontend.api_timeout; query a shorter time range or raise the timeout"
 	}

@@ -17,6 +17,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/engine/internal/query/dedup"
+	"github.com/ringctl/ringctl/engine/internal/read/querytrack"
 	"github.com/ringctl/ringctl/engine/internal/support/budget"
 	"github.com/ringctl/ringctl/engine/internal/support/outcomes"
 	"github.com/ringctl/ringctl/internal/spans/tenant"
@@ -102,6 +103,11 @@ type Config struct {
 	CachedJobs bool
 	// SlowQuery is the duration from which a request is logged; 0 logs none.
 	SlowQuery time.Duration
+	// LogQueries logs every request. So does LogHeaders, which adds the values of these headers.
+	LogQueries bool
+	LogHeaders []string
+	SLOs       map[string]SLO // by op: traces, search, metadata and metrics
+	Instance   string         // names the frontend in the lists of queries
 	// Marks is nil if no trace can be deleted or pinned.
 	Marks Marks
 	// Started is closed once the queriers and blocks are known. Requests wait for that, unless it is nil.
@@ -117,6 +123,7 @@ type Frontend struct {
 	load        querierLoad
 	batches     batchMemo
 	outstanding outstanding
+	tracker     querytrack.Tracker
 	failed      atomic.Uint64           // see FailedQueries
 	searched    atomic.Uint64           // the value of failed when the search of a check last passed
 	outcomes    outcomes.Recorder[bool] // by whether they are metrics queries
@@ -126,7 +133,7 @@ type Frontend struct {
 }
 
 type frontendMetrics struct {
-	queries  *prometheus.CounterVec   // op, result
+	tenants  *tenantMetrics
 	duration *prometheus.HistogramVec // op
 	partial  *prometheus.CounterVec   // op
 }
@@ -139,12 +146,13 @@ func New(cfg Config, blocks Blocks, queriers Queriers, runner JobRunner, now fun
 	}
 	f := &Frontend{cfg: cfg, blocks: blocks, queriers: queriers, runner: runner, now: now, log: log}
 	f.batches.perResponse = tracesPerResponse
+	f.tracker.Instance = cfg.Instance
 	f.metrics = frontendMetrics{
-		queries: metric.NewCounterVec(prometheus.CounterOpts{Name: "tempo_query_frontend_queries_total", Help: "Queries by operation and result."}, []string{"op", "result"}),
+		tenants: &tenantMetrics{slos: cfg.SLOs, series: map[tenantOp]*queryCounts{}},
 		duration: metric.NewHistogramVec(prometheus.HistogramOpts{Name: "tempo_query_frontend_query_duration_seconds", Help: "Duration of queries.",
 			Buckets: prometheus.ExponentialBuckets(0.001, 2, 16)}, []string{"op"}),
 		partial: metric.NewCounterVec(prometheus.CounterOpts{Name: "tempo_query_frontend_partial_answers_total", Help: "Partial responses."}, []string{"op"}),
 	}
-	reg.MustRegister(f.metrics.queries, f.metrics.duration, f.metrics.partial)
+	reg.MustRegister(f.metrics.tenants, f.metrics.duration, f.metrics.partial)
 	return f
 }

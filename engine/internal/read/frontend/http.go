@@ -57,7 +57,8 @@ func (f *Frontend) handler(op string, handle endpoint) http.Handler {
 			defer control.SetWriteDeadline(time.Time{}) //nolint:errcheck // the connection is closed then
 		}
 		out := &response{ResponseWriter: w, acceptsGzip: acceptsGzip(r.Header.Get("Accept-Encoding"))}
-		err := f.serve(r.Context(), op, r.Header.Get("X-Scope-OrgID"), func(s *session) error {
+		from := client{r.RemoteAddr, r.Header.Get}
+		err := f.serve(r.Context(), op, r.Header.Get("X-Scope-OrgID"), from, func(s *session) error {
 			if err := s.choosePartial(cmp.Or(r.URL.Query().Get(partialParam), r.Header.Get(partialHeader))); err != nil {
 				return err
 			}

@@ -21,6 +21,7 @@ type readLimits struct {
 	tagBytes, traceBytes int
 	padTraceIDs          bool
 	allowPartial         bool
+	blocked              []tenant.BlockedQuery
 }
 
 func (f *Frontend) limitsOf(tenants []string) readLimits {
@@ -40,6 +41,7 @@ func (f *Frontend) limitsOf(tenants []string) readLimits {
 		}
 		r.tagBytes = stricter(r.tagBytes, l.Read.MaxBytesPerTagValuesQuery)
 		r.traceBytes = stricter(r.traceBytes, l.Global.MaxBytesPerTrace)
+		r.blocked = append(r.blocked, l.Read.BlockedQueries...)
 		r.padTraceIDs = r.padTraceIDs || l.Read.LeftPadTraceIDs
 		r.allowPartial = (i == 0 || r.allowPartial) && l.Read.AllowPartialResults
 	}

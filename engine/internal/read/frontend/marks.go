@@ -54,7 +54,7 @@ func (s *session) addPinned(req *query.Request, found *result) error {
 // WholeTrace returns all spans of a trace as OTLP TracesData, which is empty for an unknown trace. It fails if some may be
 // missing.
 func (f *Frontend) WholeTrace(ctx context.Context, tenantID string, id trace.ID) (otlp []byte, err error) {
-	err = f.serve(ctx, "traces", tenantID, func(s *session) error {
+	err = f.serve(ctx, "traces", tenantID, client{}, func(s *session) error {
 		found, err := s.run(query.Request{TraceID: &id}, timeRange{})
 		switch {
 		case err != nil:
@@ -70,7 +70,7 @@ func (f *Frontend) WholeTrace(ctx context.Context, tenantID string, id trace.ID)
 
 // StoredTraces returns those of some traces that searches find, and what could not be searched.
 func (f *Frontend) StoredTraces(ctx context.Context, tenantID string, ids []trace.ID) (stored []trace.ID, missing []string, err error) {
-	err = f.serve(ctx, "search", tenantID, func(s *session) error {
+	err = f.serve(ctx, "search", tenantID, client{}, func(s *session) error {
 		sum := &result{Response: &query.Response{Search: new(search.Result)}}
 		for batch := range slices.Chunk(ids, completeBatch) {
 			wanted := make(map[trace.ID]*search.Trace, len(batch))

@@ -26,7 +26,7 @@ func (f *Frontend) recordOutcome(op string, took time.Duration, err error) {
 	switch code := codeOf(err); {
 	case code == codes.OK || code == codes.NotFound:
 		f.outcomes.Record(isMetrics, nil, f.now)
-	case code == codes.Canceled && took >= abandonedAfter:
+	case code == codes.Canceled && took >= abandonedAfter && !isCancelled(err):
 		f.failed.Add(1)
 		f.outcomes.Record(isMetrics, context.DeadlineExceeded, f.now)
 	case httpStatus(err) >= 500:

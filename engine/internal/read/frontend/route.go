@@ -14,6 +14,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/node/peer"
 	"github.com/ringctl/ringctl/engine/internal/node/rendezvous"
 	"github.com/ringctl/ringctl/engine/internal/query"
+	"github.com/ringctl/ringctl/engine/internal/read/querytrack"
 )
 
 // A block belongs to one querier, whose caches then have it. If jobs share the blocks by trace id,
@@ -109,6 +110,16 @@ func querierOfShare(share, n int, firstBlock string, queriers []string) string {
 // runJob runs a job on the preferred or the least busy querier, and on another one when the first cannot be reached. It
 // also leaves one querier that seems to hang, and returns to that querier only if no other can be reached.
 func (f *Frontend) runJob(ctx context.Context, queriers []string, preferred string, job *query.Job) (*query.Response, error) {
+	q := querytrack.From(ctx)
+	q.StartJob()
+	response, err := f.runOnAny(ctx, queriers, preferred, job)
+	q.EndJob(inspected(response))
+	return response, err
+}
+
+func (f *Frontend) runOnAny(
+	ctx context.Context, queriers []string, preferred string, job *query.Job,
+) (*query.Response, error) {
 	queriers = slices.Clone(queriers)
 	for suspect, mayLeave := "", true; ; {
 		addr := f.load.acquire(queriers, preferred)

@@ -29,7 +29,9 @@ func (s *session) run(req query.Request, w timeRange) (*result, error) {
 	if len(s.tenants) > 1 && (req.Metrics != nil || req.Search != nil) {
 		s.onPartial = nil // the values and traces of one tenant lack the spans of the others
 	}
-	s.text, s.window = textOf(&req), w
+	if err := s.track(&req, w); err != nil {
+		return nil, err
+	}
 	apart, err := s.checkTenantsApart(&req)
 	if err != nil {
 		return nil, err

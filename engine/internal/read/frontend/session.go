@@ -2,15 +2,14 @@ package frontend
 
 import (
 	"context"
+	"errors"
+	"strings"
 	"sync"
 	"sync/atomic"
-	"time"
-
-	"google.golang.org/grpc/codes"
 
 	"github.com/ringctl/ringctl/engine/internal/node/peer"
+	"github.com/ringctl/ringctl/engine/internal/read/querytrack"
 	"github.com/ringctl/ringctl/engine/internal/support/budget"
-	"github.com/ringctl/ringctl/engine/internal/support/querycost"
 	"github.com/ringctl/ringctl/internal/spans/tenant"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 )
@@ -33,8 +32,9 @@ type session struct {
 	share  trace.Share // of the spans of a lookup
 	wasCut bool        // the lookup has left out spans for their size
 
-	text   string // of the query, for the log
-	window timeRange
+	client     client
+	query      *querytrack.Query // nil in a check
+	logMessage string
 
 	results *budget.Budget // part of the memory that jobs and their responses take
 	jobs    sync.WaitGroup
@@ -43,41 +43,35 @@ type session struct {
 }
 
 // serve admits a request, calls handle and records the outcome. orgID is the X-Scope-OrgID of the client.
-func (f *Frontend) serve(ctx context.Context, op, orgID string, handle func(*session) error) error {
-	began := time.Now()
+func (f *Frontend) serve(ctx context.Context, op, orgID string, from client, handle func(*session) error) error {
 	ctx, cancel := context.WithTimeout(ctx, f.cfg.Timeout)
 	defer cancel()
-	err := f.admit(ctx, op, orgID, handle)
-	f.recordOutcome(op, time.Since(began), err)
-	outcome := "completed"
-	switch codeOf(err) {
-	case codes.OK:
-	case codes.Canceled:
-		outcome = "canceled"
-	default:
-		outcome = "failed"
-	}
-	f.metrics.queries.WithLabelValues(op, outcome).Inc()
-	f.metrics.duration.WithLabelValues(op).Observe(time.Since(began).Seconds())
+	s := &session{f: f, op: op, client: from}
+	s.ctx, s.query = querytrack.Begin(ctx)
+	err := errPanic
+	defer func() { s.end(err) }()
+	err = explainCancellation(s.ctx, s.admit(orgID, handle))
 	return err
 }
 
-func (f *Frontend) admit(ctx context.Context, op, orgID string, handle func(*session) error) error {
-	tenants, err := f.tenantsOf(orgID)
+// errPanic is the outcome of a request whose handler has not returned.
+var errPanic = errors.New("the query has ended with a panic")
+
+func (s *session) admit(orgID string, handle func(*session) error) (err error) {
+	f := s.f
+	s.tenants, err = f.tenantsOf(orgID)
 	if err != nil {
 		return err
 	}
-	if !f.outstanding.acquire(tenants, f.cfg.MaxOutstanding) {
+	if !f.outstanding.acquire(s.tenants, f.cfg.MaxOutstanding) {
 		return errBusy
 	}
-	ctx, memory := f.cfg.Memory.Begin(ctx, tenants...)
-	ctx, _ = querycost.Begin(ctx)
-	s := &session{f: f, op: op, ctx: ctx, tenants: tenants, limits: f.limitsOf(tenants), results: memory.Part()}
+	ctx, memory := f.cfg.Memory.Begin(s.ctx, s.tenants...)
+	s.ctx, s.limits, s.results = ctx, f.limitsOf(s.tenants), memory.Part()
 	defer s.release(func() {
 		memory.Release()
-		f.outstanding.release(tenants)
+		f.outstanding.release(s.tenants)
 	})
-	began := time.Now()
 	if f.cfg.Started != nil {
 		select {
 		case <-f.cfg.Started:
@@ -85,9 +79,18 @@ func (f *Frontend) admit(ctx context.Context, op, orgID string, handle func(*ses
 			return ctx.Err()
 		}
 	}
-	err = handle(s)
-	s.logIfSlow(time.Since(began), err)
-	return err
+	return handle(s)
+}
+
+// end records the outcome of the request.
+func (s *session) end(err error) {
+	f := s.f
+	p := f.tracker.End(s.query, err != nil && !errors.Is(err, errNotFound))
+	f.recordOutcome(s.op, p.Age, err)
+	f.metrics.tenants.count(strings.Join(s.tenants, "|"), s.op, &p, err)
+	f.metrics.duration.WithLabelValues(s.op).Observe(p.Age.Seconds())
+	s.logQuery(&p, err)
+	s.logIfSlow(p.Age, err)
 }
 
 // pauseStreaming keeps the next runs from sending results to the client.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"hash/maphash"
 	"net/http"
+	"strings"
 	"time"
 
 	"google.golang.org/genproto/googleapis/rpc/errdetails"
@@ -12,6 +13,7 @@ import (
 	"google.golang.org/grpc/codes"
 	_ "google.golang.org/grpc/encoding/gzip" // clients may compress
 	"google.golang.org/grpc/metadata"
+	"google.golang.org/grpc/peer"
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/durationpb"
@@ -39,12 +41,16 @@ const maxPacket = 1 << 20
 // stream runs a request and converts its error to a gRPC status.
 func (q streamingQuerier) stream(ctx context.Context, op string, handle func(*session) error) error {
 	header := func(name string) string {
-		if values := metadata.ValueFromIncomingContext(ctx, name); len(values) > 0 {
+		if values := metadata.ValueFromIncomingContext(ctx, strings.ToLower(name)); len(values) > 0 {
 			return values[0]
 		}
 		return ""
 	}
-	err := q.f.serve(ctx, op, header("x-scope-orgid"), func(s *session) error {
+	from := client{header: header}
+	if p, ok := peer.FromContext(ctx); ok && p.Addr != nil {
+		from.addr = p.Addr.String()
+	}
+	err := q.f.serve(ctx, op, header("x-scope-orgid"), from, func(s *session) error {
 		if err := s.choosePartial(header(partialHeader)); err != nil {
 			return err
 		}

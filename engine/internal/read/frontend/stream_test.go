@@ -206,7 +206,7 @@ func TestInterimSeriesAreNeverWithdrawn(t *testing.T) {
 		"{ } | rate() < 1000":               false,
 		"{ } | compare({ status = error })": false,
 	} {
-		err := f.serve(t.Context(), "metrics", "", func(s *session) error {
+		err := f.serve(t.Context(), "metrics", "", client{}, func(s *session) error {
 			streamed := 0
 			final, err := s.queryMetrics(metrics.Request{Query: text}, w, func(m *metricsResult) error {
 				streamed = len(m.Series)

@@ -1,0 +1,122 @@
+package querytrack
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/ringctl/ringctl/internal/spans/traceapi"
+)
+
+// Finished queries are counted in periods of the clock, so that all query-frontends cover the same time: the last 10
+// to 15 minutes. A form takes at most 5 KiB, which makes 8 MiB in all.
+const (
+	periodLength = 5 * time.Minute
+	periods      = 3
+	maxForms     = 512 // of a period
+)
+
+// recent sums up the finished queries.
+type recent [periods]period
+
+type period struct {
+	start     time.Time
+	forms     map[formKey]*traceapi.QueryForm
+	truncated bool
+}
+
+type formKey struct{ tenant, kind, form string }
+
+func (r *recent) add(q *Query, progress *Progress, failed bool) {
+	now := q.began.Add(progress.Age)
+	start := now.Truncate(periodLength)
+	p := &r[uint64(start.Unix())/uint64(periodLength/time.Second)%periods]
+	if !p.start.Equal(start) {
+		*p = period{start: start, forms: map[formKey]*traceapi.QueryForm{}}
+	}
+	f := p.forms[formKey{q.Tenant, q.Kind, q.Form}]
+	if f == nil {
+		if len(p.forms) == maxForms {
+			p.dropCheaperHalf()
+		}
+		// A part of a request would keep all of it in memory.
+		f = &traceapi.QueryForm{Tenant: strings.Clone(q.Tenant), Kind: q.Kind, Form: strings.Clone(q.Form)}
+		p.forms[keyOf(f)] = f
+	}
+	f.Count, f.Last = f.Count+1, now.UTC()
+	if failed {
+		f.Failed++
+	}
+	f.Cost.Add(progress.Cost)
+	if took := progress.Age.Seconds(); took > f.Longest || f.Count == 1 {
+		f.Longest, f.Range = took, q.Range().Seconds()
+		f.Text, f.Caller = strings.Clone(Cut(q.Text)), cutCaller(q.Caller)
+	}
+}
+
+func keyOf(f *traceapi.QueryForm) formKey { return formKey{f.Tenant, f.Kind, f.Form} }
+
+// dropCheaperHalf makes room. A new form then has the time of 256 further ones to prove that it is expensive.
+func (p *period) dropCheaperHalf() {
+	for _, f := range slices.SortedFunc(maps.Values(p.forms), byCost)[maxForms/2:] {
+		delete(p.forms, keyOf(f))
+	}
+	p.truncated = true
+}
+
+func byCost(a, b *traceapi.QueryForm) int {
+	return cmp.Or(cmp.Compare(b.Cost.JobTime, a.Cost.JobTime), strings.Compare(a.Tenant, b.Tenant),
+		strings.Compare(a.Form, b.Form), strings.Compare(a.Kind, b.Kind))
+}
+
+// Recent lists the finished queries of a scope.
+func (t *Tracker) Recent(s Scope) *traceapi.QueryFormList {
+	list := &traceapi.QueryFormList{Since: time.Now().Truncate(periodLength).Add(-(periods - 1) * periodLength).UTC()}
+	t.mu.Lock()
+	for _, p := range t.recent {
+		if p.start.Before(list.Since) {
+			continue
+		}
+		list.Truncated = list.Truncated || p.truncated
+		for _, f := range p.forms {
+			if s.has(f.Tenant) {
+				list.Forms = append(list.Forms, *f)
+			}
+		}
+	}
+	t.mu.Unlock()
+	return JoinRecent(list)
+}
+
+// JoinRecent makes one list of the lists of several query-frontends.
+func JoinRecent(lists ...*traceapi.QueryFormList) *traceapi.QueryFormList {
+	all := &traceapi.QueryFormList{Forms: []traceapi.QueryForm{}, Since: lists[0].Since}
+	sums := map[formKey]*traceapi.QueryForm{}
+	for _, l := range lists {
+		all.Truncated = all.Truncated || l.Truncated
+		for _, f := range l.Forms {
+			if sum := sums[keyOf(&f)]; sum != nil {
+				addForm(sum, &f)
+			} else {
+				sums[keyOf(&f)] = &f
+			}
+		}
+	}
+	for _, f := range slices.SortedFunc(maps.Values(sums), byCost) {
+		all.Forms = append(all.Forms, *f)
+	}
+	return all
+}
+
+func addForm(sum, f *traceapi.QueryForm) {
+	sum.Count, sum.Failed = sum.Count+f.Count, sum.Failed+f.Failed
+	sum.Cost.Add(f.Cost)
+	if f.Last.After(sum.Last) {
+		sum.Last = f.Last
+	}
+	if f.Longest > sum.Longest {
+		sum.Longest, sum.Range, sum.Text, sum.Caller = f.Longest, f.Range, f.Text, f.Caller
+	}
+}

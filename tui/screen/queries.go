@@ -1,0 +1,218 @@
+package screen
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/spans/traceapi"
+	"github.com/ringctl/ringctl/internal/support/humanize"
+	"github.com/ringctl/ringctl/internal/tracing/tracetree"
+	"github.com/ringctl/ringctl/tui/viewmodel"
+	"github.com/ringctl/ringctl/tui/widget"
+)
+
+// CancelQueries cancels the query with an ID. Without an ID, it cancels all running queries of the tenant.
+type CancelQueries struct{ Tenant, ID string }
+
+func (CancelQueries) isAction() {}
+
+// Queries lists the running queries, and below them the finished ones by their form.
+type Queries struct {
+	running, recent queryTable
+	inRecent        bool // the keys apply to the lower table
+	isRead          bool
+	since           time.Time
+	remark          string // about what the lists lack
+	err             error
+}
+
+// queryRow is a running query, or a form of finished ones.
+type queryRow struct {
+	id, tenant, text, form string
+	caller                 traceapi.Caller
+	cost                   traceapi.QueryCost
+	timeRange, took        float64
+	amount                 string // the jobs of a query, or the queries of a form
+	source                 any
+}
+
+type queryTable struct {
+	table
+	all []queryRow
+}
+
+// Show does nothing, because queries do not depend on the rings.
+func (*Queries) Show(*viewmodel.Scene, *viewmodel.Feed) {}
+
+// Set replaces the lists, or shows the error of reading them.
+func (q *Queries) Set(running *traceapi.QueryList, recent *traceapi.QueryFormList, err error) {
+	q.isRead, q.err, q.running.all, q.recent.all = true, err, nil, nil
+	defer q.SetFilter(q.Filter())
+	if err != nil {
+		return
+	}
+	for _, x := range running.Queries {
+		q.running.all = append(q.running.all, queryRow{id: x.ID, tenant: x.Tenant, text: x.Text, form: x.Form,
+			caller: x.Caller, cost: x.Cost, timeRange: x.Range(), took: x.Age,
+			amount: fmt.Sprintf("%d/%d", x.JobsDone, x.Jobs), source: x})
+	}
+	for _, x := range recent.Forms {
+		q.recent.all = append(q.recent.all, queryRow{tenant: x.Tenant, text: x.Form, form: x.Form, caller: x.Caller,
+			cost: x.Cost, timeRange: x.Range, took: x.Longest, amount: strconv.Itoa(x.Count), source: x})
+	}
+	q.since, q.remark = recent.Since, ""
+	if missing := slices.Concat(running.Missing, recent.Missing); len(missing) > 0 {
+		q.remark = "partial: " + missing[0]
+	} else if running.Omitted > 0 || recent.Truncated {
+		q.remark = "cheap queries are missing, because there are too many"
+	}
+}
+
+// Filter returns the current filter.
+func (q *Queries) Filter() viewmodel.Filter { return q.running.filter }
+
+// SetFilter filters both lists.
+func (q *Queries) SetFilter(f viewmodel.Filter) {
+	for _, t := range []*queryTable{&q.running, &q.recent} {
+		isAtTop := t.list.Cursor == 0
+		t.filter = f
+		t.update(len(t.all), func(i int) string { return t.all[i].id + t.all[i].tenant + t.all[i].form },
+			func(i int) bool {
+				r := &t.all[i]
+				return f.Match(viewmodel.Field{Name: "tenant", Value: r.tenant}, viewmodel.Field{Name: "id", Value: r.id},
+					viewmodel.Field{Name: "caller", Value: r.caller.String()}, viewmodel.Field{Value: r.text})
+			}, nil)
+		if isAtTop { // it stays with the most expensive one
+			t.list.To(0)
+		}
+	}
+}
+
+func (q *Queries) focused() *queryTable { return ternary(q.inRecent, &q.recent, &q.running) }
+
+// Click selects the row at a position on the screen.
+func (q *Queries) Click(x, y int) bool {
+	inRunning, inRecent := q.running.Click(x, y), q.recent.Click(x, y)
+	if inRunning || inRecent {
+		q.inRecent = inRecent
+	}
+	return inRunning || inRecent
+}
+
+// HandleKey moves, cancels and copies.
+func (q *Queries) HandleKey(key string) (Action, bool) {
+	t := q.focused()
+	if key == "v" {
+		q.inRecent = !q.inRecent
+		return nil, true
+	}
+	if t.list.HandleKey(key) {
+		return nil, true
+	}
+	if !slices.Contains([]string{"C", "T", "b", "y"}, key) {
+		return nil, false
+	}
+	if t.selected() < 0 {
+		return Notify{Text: "no query is selected; v selects the other list"}, true
+	}
+	switch row := &t.all[t.selected()]; {
+	case key == "y":
+		return Copy{What: "query", Text: jsonText(row.source)}, true
+	case key == "b":
+		return Copy{What: "a rule for the overrides of " + row.tenant, Text: blockingRule(row.form)}, true
+	case key == "T":
+		return CancelQueries{Tenant: row.tenant}, true
+	case row.id == "":
+		return Notify{Text: "these queries have ended; T cancels the running ones of " + row.tenant}, true
+	default:
+		return CancelQueries{Tenant: row.tenant, ID: row.id}, true
+	}
+}
+
+// blockingRule returns the override that refuses the queries of a form.
+func blockingRule(form string) string {
+	return "read:\n  blocked_queries:\n    - form: '" + strings.ReplaceAll(form, "'", "''") +
+		"'\n      reason: it slows down other queries\n"
+}
+
+// Hints returns the keys of this screen.
+func (q *Queries) Hints() []Hint {
+	return []Hint{{"C", "cancel…"}, {"T", "cancel all of the tenant…"}, {"v", "view other list"},
+		{"b", "copy a block rule"}, {"/", "filter"}, {"y", "copy"}}
+}
+
+// View draws both lists, and the selected query in full.
+func (q *Queries) View(c widget.Canvas, env Env) {
+	switch {
+	case q.err != nil:
+		Notice(c, c.Theme.Bad, "the queries cannot be read", q.err.Error(), model.HintOf(q.err))
+		return
+	case !q.isRead:
+		Notice(c, c.Theme.Strong, "reading the queries…")
+		return
+	case q.remark != "":
+		c.In(1, 0, c.W-2, c.Theme.Warn, c.Theme.Glyph.Warn+" "+q.remark)
+		c = c.Below(1)
+	}
+	const details = 3
+	h := (c.H - details) / 2
+	upper := c.Top(h).Box("Running queries", strconv.Itoa(len(q.running.rows))).Inset(1)
+	q.running.draw(upper, "AGE", "JOBS", "QUERY", "no query is running")
+	title := "Finished in the last " + since(env.Now, q.since)
+	lower := c.Sub(0, h, c.W, c.H-details-h).Box(title, count(len(q.recent.rows), "form")).Inset(1)
+	q.recent.draw(lower, "LONGEST", "COUNT", "FORM", "no query has ended")
+	otherCursor := ternary(q.inRecent, upper, lower).Sub(0, 1, 1, h-3)
+	otherCursor.Fill(widget.Style{})
+	if t := q.focused(); t.selected() >= 0 {
+		t.all[t.selected()].drawInFull(c.Sub(1, c.H-details, c.W-2, details))
+	}
+}
+
+func (r *queryRow) drawInFull(c widget.Canvas) {
+	about := strings.TrimSpace(r.id + " from " + cmp.Or(r.caller.String(), "the cluster itself"))
+	if r.caller.Panel != "" {
+		about += ", panel " + r.caller.Panel
+	}
+	c.In(0, 0, c.W, c.Theme.Dim, about+"; has read "+humanize.Bytes(r.cost.Bytes))
+	for y, line := range widget.Wrap(r.text, c.W) {
+		c.Text(0, 1+y, c.Theme.Strong, line)
+	}
+}
+
+func (t *queryTable) draw(c widget.Canvas, took, amount, text, empty string) {
+	if len(t.rows) == 0 {
+		Notice(c, c.Theme.Dim, ternary(len(t.all) == 0, empty, "no query matches /"+t.filter.String()))
+		return
+	}
+	tenants, callers := 6, 6
+	for _, i := range t.rows {
+		tenants, callers = max(tenants, len(t.all[i].tenant)), max(callers, widget.Width(t.all[i].caller.String()))
+	}
+	of := func(col column, cell func(*queryRow) string) field[*queryRow] {
+		return field[*queryRow]{column: col, rest: col.title == text,
+			cell: func(th *widget.Theme, r *queryRow) (widget.Style, string) {
+				return ternary(col.keep == always, th.Text, th.Dim), cell(r)
+			}}
+	}
+	duration := func(seconds float64) time.Duration { return time.Duration(seconds * float64(time.Second)) }
+	fields[*queryRow]{
+		of(column{title: "JOB TIME", width: 9, right: true, keep: always, sorted: -1},
+			func(r *queryRow) string { return tracetree.FormatDuration(duration(r.cost.JobTime)) }),
+		of(column{title: took, width: 7, right: true, keep: 80},
+			func(r *queryRow) string { return tracetree.FormatDuration(duration(r.took)) }),
+		of(column{title: amount, width: 6, right: true, keep: 90}, func(r *queryRow) string { return r.amount }),
+		of(column{title: "SPANS", width: 6, right: true, keep: 50},
+			func(r *queryRow) string { return humanize.Number(float64(r.cost.Spans)) }),
+		of(column{title: "RANGE", width: 6, right: true, keep: 70},
+			func(r *queryRow) string { return ternary(r.timeRange == 0, "-", age(duration(r.timeRange))) }),
+		of(column{title: "TENANT", width: min(tenants, 20), keep: always}, func(r *queryRow) string { return r.tenant }),
+		of(column{title: "CALLER", width: min(callers, 32), keep: 60},
+			func(r *queryRow) string { return r.caller.String() }),
+		of(column{title: text, width: 24, keep: always}, func(r *queryRow) string { return r.text }),
+	}.layPlain(c.W, false).drawList(c, &t.list, len(t.rows), func(i int) *queryRow { return &t.all[t.rows[i]] })
+}
