@@ -245,13 +245,13 @@ func awaitTempoTraces(t *testing.T, l *load) {
 // acceptAutoscalers checks that Kubernetes accepts the chart's autoscalers.
 func acceptAutoscalers(t *testing.T, values []string) {
 	t.Helper()
-	args := append([]string{"template", "traces", "tempod", "-f", "examples/autoscaling.yaml", "--set", "ingester.autoscaling.enabled=true"}, values...)
+	args := append([]string{"template", "traces", "tempod", "-f", "examples/autoscaling.yaml"}, values...)
 	file := filepath.Join(t.TempDir(), "autoscalers.yaml")
 	if err := os.WriteFile(file, []byte(run(t, "helm", args...)), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if out := kubectl(t, "apply", "--dry-run=server", "-f", file); strings.Count(out, "horizontalpodautoscaler") != 2 {
-		t.Errorf("want two autoscalers:\n%s", out)
+	if out := kubectl(t, "apply", "--dry-run=server", "-f", file); strings.Count(out, "horizontalpodautoscaler") != 5 {
+		t.Errorf("want five autoscalers:\n%s", out)
 	}
 }
 
