@@ -77,7 +77,7 @@ func printable(texts ...*string) {
 	}
 }
 
-// administer sends a request of package traceapi. The response is empty after an error, never nil.
+// administer is [decodeResponse] for a request with a body in JSON, or with none.
 func administer[T any](ctx context.Context, c *Client, method, path string, body any) (*T, error) {
 	out, r := new(T), Request{Method: method, Path: path}
 	if body != nil {
@@ -86,9 +86,15 @@ func administer[T any](ctx context.Context, c *Client, method, path string, body
 			return out, err
 		}
 	}
+	return decodeResponse[T](ctx, c, r)
+}
+
+// decodeResponse sends a request of package traceapi. The response is empty after an error, never nil.
+func decodeResponse[T any](ctx context.Context, c *Client, r Request) (*T, error) {
+	out := new(T)
 	resp, err := c.Do(ctx, r)
 	if err != nil {
-		return out, explainRefusal(path, err)
+		return out, explainRefusal(r.Path, err)
 	}
 	if err := json.Unmarshal(resp.Body, out); err != nil {
 		return new(T), c.unexpected("JSON", err)

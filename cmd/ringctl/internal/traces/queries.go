@@ -107,8 +107,8 @@ func newCancelCommand(f *cli.Factory) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "cancel ID...",
 		Short: "Cancel running queries",
-		Long: `End queries on all queriers and replicas, and list them as they were. The caller of a query gets an error with the
-reason. If the cluster has tokens, --token-file must hold one with admin access to the query's tenant.
+		Long: `End queries on all queriers and replicas, and list them as they were. The caller of a query gets an
+error with the reason. If the cluster has tokens, --token-file must hold one with admin access to the query's tenant.
 
 A dashboard sends its query again. To refuse such a query, use the override read.blocked_queries.`,
 		Example: `  ringctl queries cancel 5f0c81d2a9e4 --reason "it slows down all other queries"

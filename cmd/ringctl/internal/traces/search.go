@@ -1,6 +1,7 @@
 package traces
 
 import (
+	"cmp"
 	"context"
 	"strings"
 	"time"
@@ -29,7 +30,7 @@ type searchOptions struct {
 }
 
 func (o *searchOptions) addFlags(c *cobra.Command) {
-	o.since = defaultSince
+	o.since = cmp.Or(o.since, defaultSince)
 	c.Flags().Var(sinceValue{o}, "since", "length of the time range, such as 90m or 7d, or its start")
 	c.Flags().StringVar(&o.start, "start", "", "start of the range, a `time` such as 2026-01-02T15:04:05Z (default: --since before its end)")
 	c.Flags().StringVar(&o.end, "end", "", "end of the range, a `time` (default: now)")

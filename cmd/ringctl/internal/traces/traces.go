@@ -38,7 +38,7 @@ A partial result is printed, names what is missing, and has the exit code 1.`,
 	c.AddCommand(newTracesWhyCommand(f), newTracesMapCommand(f))
 	c.AddCommand(newTracesServicesCommand(f), newTracesCompareCommand(f))
 	c.AddCommand(newTracesMetricsCommand(f), newTracesTagsCommand(f))
-	c.AddCommand(newTracesStatsCommand(f), newTracesDiffCommand(f))
+	c.AddCommand(newTracesStatsCommand(f), newTracesDiffCommand(f), newTracesSizeCommand(f))
 	return cli.WithRules(c,
 		cli.Unused(ringFlags),
 		cli.UnusedWith(cli.DiscoveryFlags, "api otlp"),

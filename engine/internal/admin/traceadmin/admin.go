@@ -11,6 +11,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/ringctl/ringctl/engine/internal/storage/blocksize"
 	"github.com/ringctl/ringctl/engine/internal/storage/tracemarks"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 	"github.com/ringctl/ringctl/internal/spans/tenant"
@@ -44,6 +45,8 @@ type API struct {
 	Blocks func(tenantID string) int
 	// BlockTimes returns pairs of a start and an end in Unix nanoseconds, which cover the blocks of a tenant.
 	BlockTimes func(tenantID string) []int64
+	// Size ranks the content of blocks.
+	Size func(context.Context, blocksize.Request) (*traceapi.Size, error)
 	// MaxSearch returns the longest range of a tenant's searches, 0 for no limit.
 	MaxSearch func(tenantID string) time.Duration
 	// Retention returns that of a tenant, 0 for no limit.

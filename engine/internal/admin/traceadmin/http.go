@@ -25,6 +25,7 @@ func (a *API) Routes(mux Mux) {
 	mux.Handle("PUT "+traceapi.Pins+"/{traceID}", a.handler(a.pin))
 	mux.Handle("DELETE "+traceapi.Pins+"/{traceID}", a.handler(a.unpin))
 	mux.Handle("GET "+traceapi.StoredTimes, a.handler(a.stored))
+	mux.Handle("GET "+traceapi.SizePath, a.handler(a.size))
 	mux.Handle("GET "+traceapi.UnkeptTraces, a.handler(a.unkept))
 	mux.Handle("GET "+traceapi.Losses, a.handler(a.listLosses))
 	mux.Handle("DELETE "+traceapi.Losses+"/{instance}", a.handler(a.acceptLosses))

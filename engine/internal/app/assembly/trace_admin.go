@@ -3,6 +3,7 @@ package assembly
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"time"
 
 	"google.golang.org/grpc"
@@ -12,6 +13,10 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/app/rings"
 	"github.com/ringctl/ringctl/engine/internal/node/peer"
 	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
+	"github.com/ringctl/ringctl/engine/internal/storage/blocksize"
+	"github.com/ringctl/ringctl/engine/internal/support/querycost"
+	"github.com/ringctl/ringctl/internal/spans/traceapi"
+	"github.com/ringctl/ringctl/internal/support/slowlock"
 )
 
 // serveTraceAdmin serves deletions and pins on query-frontends, and the redaction call also where tempo-cli may expect
@@ -35,6 +40,7 @@ func (e *Engine) serveTraceAdmin(guard traceadmin.Guard, nodes *grpc.Server) err
 		api.Retention = func(ctx context.Context, tenantID string) (time.Duration, error) {
 			return e.limits.RetentionOf(ctx, e.storage.Bucket, tenantID)
 		}
+		api.Size = e.blockSizes()
 		if e.register != nil {
 			api.Disks = e.register
 		}
@@ -44,6 +50,26 @@ func (e *Engine) serveTraceAdmin(guard traceadmin.Guard, nodes *grpc.Server) err
 		api.RegisterRedaction(nodes)
 	}
 	return nil
+}
+
+// blockSizes returns a function that measures blocks, for one request at a time and within the limits of a query.
+func (e *Engine) blockSizes() func(context.Context, blocksize.Request) (*traceapi.Size, error) {
+	var turn slowlock.Mutex
+	return func(ctx context.Context, r blocksize.Request) (*traceapi.Size, error) {
+		ctx, cancel := context.WithTimeout(ctx, e.cfg.Frontend.Timeout)
+		defer cancel()
+		if err := turn.LockContext(ctx); err != nil {
+			return nil, fmt.Errorf("wait for other measurements: %w", err)
+		}
+		defer turn.Unlock()
+		if err := e.storage.Catalog.Current(r.Tenant); err != nil {
+			return nil, err
+		}
+		ctx, memory := e.memory.queries.Begin(ctx, r.Tenant)
+		defer memory.Release()
+		ctx, _ = querycost.Begin(ctx)
+		return blocksize.Measure(ctx, e.storage.Bucket, e.storage.Catalog, r)
+	}
 }
 
 // ringReplicas finds the replicas of the cluster in its rings. It implements traceadmin.Replicas.
