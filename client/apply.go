@@ -27,7 +27,8 @@ type ApplyOptions struct {
 	Sent func(members []string)
 	// Every is the poll interval of a drain or a job; zero is 5 s for a partition, otherwise 1 s.
 	Every time.Duration
-	// Actor and Reason go into the audit log of a tempod if the change gives up spans.
+	// Actor and Reason go into the journal of a tempod cluster, and into its audit log if the change gives up spans.
+	// In the journal, the default actor is the user and the host of this process.
 	Actor, Reason string
 }
 
@@ -78,6 +79,7 @@ func (c *Client) Apply(ctx context.Context, p *Plan, o ApplyOptions) (*Result, e
 	if len(sent) == 0 {
 		return nil, model.Fail(model.CodeNoView, string(p.Action)+" "+p.Ring, "", "no node accepted the change: %w", err)
 	}
+	res.Unrecorded = c.recordOperation(ctx, p, o)
 	if o.Sent != nil {
 		o.Sent(sent)
 	}

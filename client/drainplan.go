@@ -116,7 +116,8 @@ func (c *Client) applyDrain(ctx context.Context, p *Plan, o ApplyOptions) (*Resu
 			report(Progress{Phase: "waiting", Err: err})
 		},
 		Apply: func(ctx context.Context, step *Plan) error {
-			made, err := c.Apply(ctx, step, ApplyOptions{Force: o.Force, Wait: o.Wait, Progress: report})
+			made, err := c.Apply(ctx, step, ApplyOptions{Force: o.Force, Wait: o.Wait, Progress: report,
+				Actor: o.Actor, Reason: o.Reason})
 			if made != nil {
 				res.Sent = made.Sent
 				report(Progress{Phase: "made", Done: made.Converged, Total: made.Total, Laggards: made.Laggards, Made: made, Err: err})

@@ -67,10 +67,14 @@ func (c *Client) applyJob(ctx context.Context, p *Plan, o ApplyOptions) (*Result
 		again := Plan{Action: p.Action, Ring: p.Ring, Checks: p.job.checks(&planViews{Views: views}, others)}
 		return again.Allowed(o.Force)
 	}
+	isRecorded := false
 	run.Made = func(last *jobs.Status, change jobs.Change) {
 		step := Step{ID: change.ID, Before: change.Before, After: change.After, Written: change.Written}
 		made := &Result{Plan: &Plan{Action: p.Action, Key: p.Key, Ring: p.Ring, Steps: []Step{step}},
 			Sent: change.Sent, Converged: len(change.Sent), Total: change.Total}
+		if !isRecorded { // a rebalance makes many changes for one reason
+			isRecorded, made.Unrecorded = true, c.recordOperation(ctx, p, o)
+		}
 		report(Progress{Phase: "made", Done: made.Converged, Total: made.Total, Job: p.jobStatus(last), Made: made})
 	}
 	run.Polled = func(last *jobs.Status, err error) {

@@ -102,6 +102,8 @@ type Plan struct {
 	// A removal gives up these disks of tempod, and tells the processes at the gossip addresses in recorders.
 	disks     ringapi.ForgetDisks
 	recorders []string
+	// journals has the gossip addresses of the processes that keep a journal.
+	journals []string
 	// again makes the same plan from later views.
 	again func(context.Context, *planViews) (*Plan, error)
 	// drain is the request of a drain plan.
@@ -261,6 +263,8 @@ type Result struct {
 	Laggards []Laggard `json:"laggards,omitempty"`
 	// Took is the time from the first message to the last poll.
 	Took model.Duration `json:"tookSeconds"`
+	// Unrecorded is the reason why the journal of a tempod cluster lacks the author and the reason of the change.
+	Unrecorded string `json:"unrecorded,omitempty"`
 	// Job is the final status of a job.
 	Job *JobStatus `json:"job,omitempty"`
 }

@@ -25,7 +25,8 @@ func (c *Client) readForPlan(ctx context.Context) (*planViews, error) {
 // newPlan returns a plan for a ring, with the checks that every change needs.
 func (r *planViews) newPlan(action Action, key, name string, danger Danger) *Plan {
 	return &Plan{Action: action, Key: key, Ring: name, Danger: danger, Checks: r.commonChecks(),
-		Views: r.Names(), Unread: r.Failed.Names(), ClusterNow: r.Now, targets: r.Targets, after: r.after}
+		Views: r.Names(), Unread: r.Failed.Names(), ClusterNow: r.Now, targets: r.Targets, after: r.after,
+		journals: journalAddrs(r.Probes())}
 }
 
 // aliveNodes returns the largest number of running nodes in any view, without guests.

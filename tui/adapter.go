@@ -20,7 +20,7 @@ import (
 // and checks as the commands. examine applies the doctor's rules and can be nil.
 func NewSource(c *client.Client, about About, examine func(views []*model.Snapshot) []viewmodel.Finding) Source {
 	source := &liveSource{client: c, about: about, examine: examine}
-	source.about.details = source
+	source.about.details, source.about.journal = source, source
 	return source
 }
 

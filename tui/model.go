@@ -96,7 +96,7 @@ func (m *Model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	details := m.session.readDetailsIfDue(m.now)
 	m.session.sync()
 	return m, tea.Batch(cmd, details, m.session.searchIfDue(m.now), m.session.exploreIfDue(m.now),
-		m.readCompletions(), m.readQueriesIfDue())
+		m.readCompletions(), m.readQueriesIfDue(), m.session.readJournalIfDue())
 }
 
 func (m *Model) route(msg tea.Msg) tea.Cmd {
@@ -148,6 +148,8 @@ func (m *Model) route(msg tea.Msg) tea.Cmd {
 		}
 	case traceMsg:
 		s.onTrace(msg)
+	case journalMsg:
+		s.timeline.onJournal(msg, m.now)
 	case queriesMsg:
 		m.onQueries(msg)
 	case cancelledMsg:
@@ -234,6 +236,8 @@ func (m *Model) act(a screen.Action) tea.Cmd {
 		return m.copy(a)
 	case screen.ReadLog:
 		return m.session.openLog(a)
+	case screen.Travel:
+		return m.notifyOr(m.session.travel(a))
 	case screen.CancelQueries:
 		m.askToCancel(a)
 	case screen.Notify:

@@ -33,8 +33,9 @@ type About struct {
 	// Marks shares the progress of INACTIVE partitions with other commands. It can be nil.
 	Marks client.BuiltMarks
 
-	// details is set by [NewSource]. It is kept here so that a source that wraps another one passes it on.
+	// These are set by [NewSource]. They are kept here so that a source that wraps another one passes them on.
 	details detailSource
+	journal journalSource
 }
 
 // Source provides rings and applies changes. Its methods are called concurrently, and

@@ -27,6 +27,9 @@ type timeline struct {
 	paused  bool
 	playing bool // whether recorded history advances by itself
 
+	began      time.Time // of the first snapshot
+	hasJournal bool      // whether the events before it were requested
+
 	lost   error // why there is no newer snapshot
 	lostAt time.Time
 	ended  bool
@@ -49,6 +52,9 @@ func (t *timeline) receive(msg snapshotMsg, poll *viewmodel.Poll, now time.Time)
 		t.feed.AddNote(now, false, "reconnected, view of "+msg.scene.Snap.From)
 	}
 	t.lost = nil
+	if t.live == nil {
+		t.began = msg.scene.Snap.At
+	}
 	if note := msg.scene.Snap.Note; note != "" && (t.live == nil || t.live.Snap.Note != note) {
 		t.feed.AddNote(msg.scene.Snap.At, false, note)
 	}

@@ -26,6 +26,10 @@ type Event struct {
 	To   string `json:"to,omitempty"`
 	// Bad is true for changes for the worse.
 	Bad bool `json:"bad,omitempty"`
+	// Action, Actor and Reason describe an event of the kind [Operated], in the words of the caller.
+	Action string `json:"action,omitempty"`
+	Actor  string `json:"actor,omitempty"`
+	Reason string `json:"reason,omitempty"`
 }
 
 // EventKind names a kind of change. The names are stable.
@@ -55,12 +59,19 @@ const (
 	NodeJoined           EventKind = "member-joined"
 	NodeGone             EventKind = "member-gone"
 	NodeStateChanged     EventKind = "member-state"
+	// Only a journal has these kinds.
+	HeadlineChanged EventKind = "headline"
+	Operated        EventKind = "operation"
 )
 
 // String describes the event in one line, without its time.
 func (e Event) String() string {
 	what := strings.TrimSpace(cmp.Or(e.Ring, e.Key) + " " + e.ID)
 	switch {
+	case e.Kind == Operated:
+		return strings.TrimSuffix(fmt.Sprintf("%s %s by %s: %s", e.Action, what, e.Actor, e.Reason), ": ")
+	case e.Kind == HeadlineChanged:
+		return e.To
 	case e.From != "" && e.To != "":
 		return fmt.Sprintf("%s %s: %s -> %s", e.Kind, what, e.From, e.To)
 	case e.To != "":

@@ -612,7 +612,9 @@ paths:
           description: Success
         default:
           content:
-            text/plain: {}
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Error'
           description: What went wrong
       summary: List the running queries of all query-frontends
   /api/queries/{queryID}:
@@ -645,7 +647,9 @@ paths:
           description: Success
         default:
           content:
-            text/plain: {}
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Error'
           description: What went wrong
       summary: Cancel a query
   /api/queries/recent:
@@ -666,9 +670,38 @@ paths:
           description: Success
         default:
           content:
-            text/plain: {}
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Error'
           description: What went wrong
       summary: List the finished queries by their form
+  /api/ring/v1/journal:
+    get:
+      parameters:
+        - description: The earliest time to cover, in Unix seconds.
+          in: query
+          name: since
+          required: false
+          schema:
+            type: integer
+        - description: The latest time to cover, in Unix seconds.
+          in: query
+          name: until
+          required: false
+          schema:
+            type: integer
+      responses:
+        "200":
+          content:
+            text/plain: {}
+          description: Success
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Error'
+          description: What went wrong
+      summary: Get the journal of the rings, in the format of ringctl history
   /api/ring/v1/node:
     get:
       parameters: []
@@ -1241,6 +1274,47 @@ paths:
             text/plain: {}
           description: What went wrong
       summary: List the names of attributes
+  /api/size:
+    get:
+      parameters:
+        - description: The tenant, with multitenancy_enabled. Queries accept several, separated by |.
+          in: header
+          name: X-Scope-OrgID
+          required: false
+          schema:
+            type: string
+        - description: Start of the time range in Unix seconds. A search needs end too.
+          in: query
+          name: start
+          required: false
+          schema:
+            type: integer
+        - description: End of the time range in Unix seconds.
+          in: query
+          name: end
+          required: false
+          schema:
+            type: integer
+        - description: The largest number of traces, names or values.
+          in: query
+          name: limit
+          required: false
+          schema:
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Size'
+          description: Success
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Error'
+          description: What went wrong
+      summary: Rank attributes, services and span names by their stored bytes
   /api/status/buildinfo:
     get:
       parameters: []
@@ -3957,6 +4031,120 @@ components:
       required:
         - shards
         - now
+      type: object
+    Size:
+      additionalProperties: false
+      properties:
+        attributes:
+          items:
+            additionalProperties: false
+            properties:
+              bytes:
+                type: integer
+              estimated:
+                type: boolean
+              name:
+                type: string
+              service:
+                type: string
+            required:
+              - name
+              - bytes
+              - estimated
+            type: object
+          type:
+            - "null"
+            - array
+        blocks:
+          type: integer
+        bytes:
+          type: integer
+        end:
+          type: string
+        measuredBlocks:
+          type: integer
+        missing:
+          items:
+            type: string
+          type:
+            - "null"
+            - array
+        others:
+          items:
+            additionalProperties: false
+            properties:
+              bytes:
+                type: integer
+              estimated:
+                type: boolean
+              name:
+                type: string
+              service:
+                type: string
+            required:
+              - name
+              - bytes
+              - estimated
+            type: object
+          type:
+            - "null"
+            - array
+        sampledSpans:
+          type: integer
+        services:
+          items:
+            additionalProperties: false
+            properties:
+              bytes:
+                type: integer
+              estimated:
+                type: boolean
+              name:
+                type: string
+              service:
+                type: string
+            required:
+              - name
+              - bytes
+              - estimated
+            type: object
+          type:
+            - "null"
+            - array
+        spanNames:
+          items:
+            additionalProperties: false
+            properties:
+              bytes:
+                type: integer
+              estimated:
+                type: boolean
+              name:
+                type: string
+              service:
+                type: string
+            required:
+              - name
+              - bytes
+              - estimated
+            type: object
+          type:
+            - "null"
+            - array
+        start:
+          type: string
+        unlistedBytes:
+          type: integer
+      required:
+        - blocks
+        - bytes
+        - unlistedBytes
+        - measuredBlocks
+        - sampledSpans
+        - attributes
+        - others
+        - services
+        - spanNames
       type: object
     SpanLog:
       additionalProperties: false

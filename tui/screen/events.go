@@ -20,6 +20,14 @@ type Events struct {
 	detached bool
 }
 
+// Travel shows the rings as they were at a time. Ring is the key of the ring to show, or "" for all.
+type Travel struct {
+	At   time.Time
+	Ring string
+}
+
+func (Travel) isAction() {}
+
 // Show sets the data to draw.
 func (e *Events) Show(s *viewmodel.Scene, f *viewmodel.Feed) {
 	e.scene, e.feed = s, f
@@ -63,6 +71,8 @@ func (e *Events) HandleKey(key string) (Action, bool) {
 	}
 	en := &e.feed.Entries[i]
 	switch {
+	case key == "v":
+		return Travel{At: en.Last, Ring: en.Key}, true
 	case key == "y":
 		return Copy{What: "event", Text: jsonText(en)}, true
 	case key == "enter" && en.Key != "" && len(en.IDs) > 0 && strings.HasPrefix(string(en.Kind), "instance"):
@@ -75,7 +85,8 @@ func (e *Events) HandleKey(key string) (Action, bool) {
 
 // Hints returns the keys of this screen.
 func (e *Events) Hints() []Hint {
-	return []Hint{{"enter", "open"}, {"G", "follow"}, {"[ ]", "step in time"}, {"/", "filter"}, {"y", "copy"}}
+	return []Hint{{"enter", "open"}, {"v", "view that moment"}, {"G", "follow"}, {"[ ]", "step in time"}, {"/", "filter"},
+		{"y", "copy"}}
 }
 
 // View draws the sparkline and the events.
@@ -94,7 +105,7 @@ func (e *Events) View(c widget.Canvas, env Env) {
 		if c.W < wideEvents {
 			in = e.selectedInFull(in)
 		}
-		e.list.Draw(in, len(e.rows), func(line widget.Canvas, i int) { e.entry(line, &e.feed.Entries[e.rows[i]]) })
+		e.list.Draw(in, len(e.rows), func(line widget.Canvas, i int) { e.entry(line, &e.feed.Entries[e.rows[i]], env) })
 	case len(e.feed.Entries) > 0:
 		e.noMatch(in, "event")
 	default:
@@ -124,9 +135,12 @@ func (e *Events) headline(c widget.Canvas, env Env) {
 	c.Right(0, 2, w, t.Faint, "now")
 }
 
-func (e *Events) entry(c widget.Canvas, en *viewmodel.Entry) {
-	t := c.Theme
-	x := c.In(2, 0, 9, t.Dim, clock(en.First))
+func (e *Events) entry(c widget.Canvas, en *viewmodel.Entry, env Env) {
+	t, x := c.Theme, 2
+	if env.Now.Sub(e.feed.Entries[0].First) > 12*time.Hour { // the time alone would be ambiguous
+		x = c.In(x, 0, 4, t.Dim, en.First.Local().Format("Mon"))
+	}
+	x = c.In(x, 0, 9, t.Dim, clock(en.First))
 	st := ternary(en.Bad, t.Warn, t.Info)
 	x = c.In(x, 0, 2, st, ternary(en.Bad, t.Glyph.Warn, t.Glyph.Bullet))
 	if en.Note != "" {

@@ -78,7 +78,19 @@ func (f *Feed) AddNote(at time.Time, bad bool, note string) {
 	f.append(Entry{First: at, Last: at, Count: 1, Bad: bad, Note: note})
 }
 
+// Prepend puts earlier events before the entries. They count as no flaps.
+func (f *Feed) Prepend(events []model.Event) {
+	var earlier Feed
+	earlier.Add(events)
+	f.Entries, f.Dropped = append(earlier.Entries, f.Entries...), f.Dropped+earlier.Dropped
+	f.Revision++
+}
+
 func (f *Feed) add(e *model.Event) {
+	if e.Kind == model.Operated || e.Kind == model.HeadlineChanged {
+		f.AddNote(e.At, e.Bad, e.String())
+		return
+	}
 	f.Revision++
 	if isFlap(e) {
 		f.count(e.At)

@@ -1,6 +1,11 @@
 package viewmodel
 
-import "github.com/ringctl/ringctl/client/model"
+import (
+	"cmp"
+	"slices"
+
+	"github.com/ringctl/ringctl/client/model"
+)
 
 // History keeps recent snapshots of a cluster within a memory budget. Snapshots
 // that differ only in heartbeats are replaced by the latest. The zero value is
@@ -72,4 +77,10 @@ func sharesTokens(r *model.Ring, before *model.Snapshot) bool {
 	}
 	old, ok := before.Ring(r.Key)
 	return ok && old.Hash == r.Hash && r.Hash != ""
+}
+
+// Prepend puts earlier snapshots before the others, and raises the budget by their cost.
+func (h *History) Prepend(earlier *History) {
+	h.shots, h.costs = slices.Concat(earlier.shots, h.shots), slices.Concat(earlier.costs, h.costs)
+	h.cost, h.Budget = h.cost+earlier.cost, cmp.Or(h.Budget, historyBudget)+earlier.cost
 }

@@ -135,6 +135,8 @@ type NodeRequest struct {
 	Blocks *BlockQuery `json:"blocks,omitempty"`
 	// KafkaPartition requests [Node].NothingToRead.
 	KafkaPartition *int32 `json:"kafkaPartition,omitempty"`
+	// Operation adds a change to the journal of the cluster.
+	Operation *Operation `json:"operation,omitempty"`
 	// Queries is a call between query-frontends about their queries. It has a response of its own.
 	Queries *json.RawMessage `json:"queries,omitempty"`
 }

@@ -75,7 +75,7 @@ func (g *Guard) forgetIn(ctx context.Context, c *client.Client, key, id string) 
 		err = plan.Allowed(false)
 	}
 	if err == nil && g.cfg.Enforce {
-		_, err = c.Apply(ctx, plan, client.ApplyOptions{})
+		_, err = c.Apply(ctx, plan, client.ApplyOptions{Actor: "ringctl guard"})
 	}
 	switch {
 	case err != nil:

@@ -46,6 +46,9 @@ type line struct {
 	Keys  []keyDelta `json:"keys,omitempty"`
 	// Dropped are removed keys.
 	Dropped []string `json:"dropped,omitempty"`
+	// Headline and Settings are set in a journal. Settings are by the key of the ring.
+	Headline *headline           `json:"headline,omitempty"`
+	Settings map[string]settings `json:"settings,omitempty"`
 }
 
 type node struct {
@@ -82,7 +85,9 @@ type Writer struct {
 func NewWriter(w io.Writer) *Writer { return &Writer{w: w, state: newState()} }
 
 // Add writes a snapshot. An unchanged one becomes a short line, which records that the cluster was read.
-func (w *Writer) Add(s *model.Snapshot) error {
+func (w *Writer) Add(s *model.Snapshot) error { return w.add(s, s.View(), nil, nil) }
+
+func (w *Writer) add(s *model.Snapshot, v *gossip.View, h *headline, rings map[string]settings) error {
 	var out bytes.Buffer
 	enc := json.NewEncoder(&out)
 	if !w.begun {
@@ -91,11 +96,12 @@ func (w *Writer) Add(s *model.Snapshot) error {
 		}
 		w.begun = true
 	}
-	l, err := w.state.difference(s.View())
+	l, err := w.state.difference(v)
 	if err != nil {
 		return fmt.Errorf("record: %w", err)
 	}
 	l.At, l.From, l.Mode, l.Label = s.At.UTC(), s.From, s.Mode, s.Label
+	l.Headline, l.Settings = h, rings
 	if err := enc.Encode(l); err != nil {
 		return fmt.Errorf("record: %w", err)
 	}

@@ -167,7 +167,7 @@ func (o *jobOptions) follow(ctx context.Context, cl *client.Client, p *client.Pl
 		defer cancel()
 	}
 	last := "it has not started"
-	res, err := cl.Apply(ctx, p, client.ApplyOptions{Force: o.force, Progress: func(pr client.Progress) {
+	res, err := cl.Apply(ctx, p, client.ApplyOptions{Force: o.force, Reason: o.reason, Progress: func(pr client.Progress) {
 		next := last
 		switch {
 		case pr.Made != nil:

@@ -114,6 +114,9 @@ func (o *changeOptions) applyConfirmed(ctx context.Context, cl *client.Client, p
 
 // logChange writes a change that was made to the audit log.
 func (o *changeOptions) logChange(res *client.Result, failure error) {
+	if res.Unrecorded != "" {
+		o.Out.Message("warning: the journal of the cluster lacks who made this change, and why: %s", res.Unrecorded)
+	}
 	if err := o.Audit(res, o.command, o.reason, o.force, failure); err != nil {
 		o.Out.Message("warning: the change was made but could not be written to the audit log: %v", err)
 	}

@@ -30,6 +30,8 @@ type FlagRule struct {
 	Flags, With, Without string
 	// Own leaves out the subcommands.
 	Own bool
+	// WithFile applies the rule only if the command has an argument, which is a file.
+	WithFile bool
 }
 
 // Unused refuses flags that never have an effect in a command.
@@ -37,6 +39,9 @@ func Unused(flags string) FlagRule { return FlagRule{Flags: flags} }
 
 // UnusedWith refuses flags together with one of the others.
 func UnusedWith(flags, others string) FlagRule { return FlagRule{Flags: flags, With: others} }
+
+// UnusedWithFile refuses flags together with the optional file of a command.
+func UnusedWithFile(flags string) FlagRule { return FlagRule{Flags: flags, WithFile: true} }
 
 // Requires refuses flags unless one of the others is given too.
 func Requires(flags, oneOf string) FlagRule { return FlagRule{Flags: flags, Without: oneOf} }
@@ -81,7 +86,9 @@ func idleFlags(c *cobra.Command) []string {
 	for _, r := range rules {
 		for name := range strings.FieldsSeq(r.Flags) {
 			switch with := FirstGiven(c, r.With); {
-			case FirstGiven(c, name) == "":
+			case FirstGiven(c, name) == "", r.WithFile && c.Flags().NArg() == 0:
+			case r.WithFile:
+				always = append(always, "--"+name+" has no effect with a file")
 			case r.With == "" && r.Without == "":
 				always = append(always, "--"+name+" has no effect on "+c.CommandPath())
 			case with != "":

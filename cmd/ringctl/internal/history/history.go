@@ -2,13 +2,14 @@
 package history
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
-	"iter"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -22,9 +23,10 @@ import (
 // NewCommand returns ringctl history.
 func NewCommand(f *cli.Factory) *cobra.Command {
 	c := &cobra.Command{
-		Use: "history", Short: "Record ring history to a file, list its events, replay it",
-		Example: "  ringctl history record rings.history\n  ringctl history show rings.history --since 2h\n  ringctl history replay rings.history",
-		RunE:    func(c *cobra.Command, _ []string) error { return c.Help() },
+		Use: "history", Short: "List, replay and record the history of the rings",
+		Example: "  ringctl history show --since 12h\n  ringctl history record rings.history\n" +
+			"  ringctl history replay rings.history",
+		RunE: func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
 	c.AddCommand(newRecordCommand(f), newEventsCommand(f), newReplayCommand(f))
 	return c
@@ -85,20 +87,49 @@ func (o *recordOptions) run(ctx context.Context, path string) (err error) {
 	return nil
 }
 
-// openHistory reads a history file with the ring settings of the context and flags.
-func openHistory(
-	ctx context.Context, f *cli.Factory, path string,
-) (iter.Seq2[*model.Snapshot, error], io.Closer, error) {
+// source is an open history, with the ring settings of the context and flags.
+type source struct {
+	io.ReadCloser
+	name    string
+	options model.Options
+	missing string // of a journal
+}
+
+// openHistory opens the file that args name, or else the part of the cluster's journal that covers a time.
+func openHistory(ctx context.Context, f *cli.Factory, args []string, since, until time.Time) (*source, error) {
 	cfg, err := f.Cluster.Config(ctx)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	file, err := os.Open(path)
+	s := &source{name: "the journal", options: model.Options{Product: cfg.Product, HeartbeatTimeout: cfg.HeartbeatTimeout,
+		Profiles: cfg.Profiles, ReplicationFactor: cfg.ReplicationFactor, ZoneAware: cfg.ZoneAware,
+		ExtendWrites: cfg.ExtendWrites}}
+	if len(args) > 0 {
+		s.name = args[0]
+		s.ReadCloser, err = os.Open(s.name)
+		if err != nil {
+			return nil, fmt.Errorf("read history: %w", err)
+		}
+		return s, nil
+	}
+	cl, err := f.Cluster.Client(ctx)
 	if err != nil {
-		return nil, nil, fmt.Errorf("read history: %w", err)
+		return nil, err
 	}
-	return history.Read(file, model.Options{Product: cfg.Product, HeartbeatTimeout: cfg.HeartbeatTimeout, Profiles: cfg.Profiles,
-		ReplicationFactor: cfg.ReplicationFactor, ZoneAware: cfg.ZoneAware, ExtendWrites: cfg.ExtendWrites}), file, nil
+	view, err := f.Cluster.SnapshotOf(ctx, cl)
+	if err != nil {
+		return nil, err
+	}
+	s.ReadCloser, s.missing, err = cl.Journal(ctx, view, since, until)
+	return s, err
+}
+
+// partialError returns the error that follows the result from an incomplete journal.
+func (s *source) partialError() error {
+	if s.missing == "" {
+		return nil
+	}
+	return &model.Error{Code: model.CodeNo, Err: errors.New("the journal is partial; missing: " + s.missing)}
 }
 
 // replayOptions are the flags of ringctl history replay.
@@ -111,30 +142,32 @@ type replayOptions struct {
 func newReplayCommand(f *cli.Factory) *cobra.Command {
 	o := replayOptions{Factory: f}
 	c := &cobra.Command{
-		Use:   "replay FILE",
+		Use:   "replay [FILE]",
 		Short: "Open recorded history in the dashboard, or print one moment",
 		Long: `Open the dashboard on recorded history; [ and ] step through time. With --at or -o, or without a
-terminal, print the status of the rings at that time, or at the end.`,
+terminal, print the status of the rings at that time, or at the end. Without a file, read the journal of a tempod
+cluster.`,
 		Example: "  ringctl history replay rings.history\n  ringctl history replay rings.history --at 2026-05-01T12:00:00Z -o wide",
 		RunE: func(c *cobra.Command, args []string) error {
 			o.hasFormat = cli.FirstGiven(c, cli.FormatFlags) != ""
-			return o.run(c.Context(), args[0])
+			return o.run(c.Context(), args)
 		},
 	}
 	c.Flags().StringVar(&o.at, "at", "", "the `time` to show: RFC 3339, or an age like 2h")
-	return cli.WithRules(c, cli.Unused(cli.ReachFlags))
+	return cli.WithRules(c, cli.UnusedWithFile(cli.ReachFlags))
 }
 
-func (o *replayOptions) run(ctx context.Context, path string) error {
+func (o *replayOptions) run(ctx context.Context, args []string) error {
 	at, err := cli.ParseTime("at", o.at, o.Env.Now())
 	if err != nil {
 		return err
 	}
-	snapshots, file, err := openHistory(ctx, o.Factory, path)
+	file, err := openHistory(ctx, o.Factory, args, at, at)
 	if err != nil {
 		return err
 	}
 	defer file.Close() //nolint:errcheck // only read
+	snapshots, path := history.Read(file, file.options), file.name
 	if o.at == "" && !o.hasFormat && o.Env.Top != nil && o.Env.StdoutTerminal && o.Env.StdinTerminal {
 		t := o.Dashboard()
 		t.Recording, t.Name = snapshots, filepath.Base(path)
@@ -154,7 +187,7 @@ func (o *replayOptions) run(ctx context.Context, path string) error {
 		return &model.Error{Code: model.CodeNotFound, Op: "replay " + path, Err: errors.New("no snapshot at or before that time")}
 	}
 	o.Out.Source(last)
-	return o.Out.Print(document.Status(last))
+	return cmp.Or(o.Out.Print(document.Status(last)), file.partialError())
 }
 
 // eventsOptions are the flags of ringctl history show.
@@ -167,20 +200,25 @@ type eventsOptions struct {
 func newEventsCommand(f *cli.Factory) *cobra.Command {
 	o := eventsOptions{Factory: f}
 	c := &cobra.Command{
-		Use:   "show FILE",
+		Use:   "show [FILE]",
 		Short: "List the events in recorded history",
 		Long: `List the changes in recorded history: instances that joined, left, or changed state or health, partitions, and verdicts. An entry
-that returned after its removal, without having registered again, is reported as resurrected.`,
-		Example: "  ringctl history show rings.history --since 2h\n  ringctl history show rings.history --since 2026-05-01T12:00:00Z --problems -o json",
-		RunE:    func(c *cobra.Command, args []string) error { return o.run(c.Context(), args[0]) },
+that returned after its removal, without having registered again, is reported as resurrected.
+
+Without a file, read the journal that a tempod cluster keeps in its bucket. It also has the changes of the headline, and
+who has forgotten, drained or deactivated something, and why. For other products, ringctl serve --journal writes
+such a journal to a file.`,
+		Example: "  ringctl history show --since 12h\n" +
+			"  ringctl history show rings.history --since 2026-05-01T12:00:00Z --problems -o json",
+		RunE: func(c *cobra.Command, args []string) error { return o.run(c.Context(), args) },
 	}
 	c.Flags().StringVar(&o.since, "since", "", "only events since this `time`: RFC 3339, or an age like 2h")
 	c.Flags().StringVar(&o.until, "until", "", "only events until this `time`: RFC 3339, or an age like 2h")
 	c.Flags().BoolVar(&o.problems, "problems", false, "only events that indicate a problem")
-	return cli.WithRules(c, cli.Unused(cli.ReachFlags))
+	return cli.WithRules(c, cli.UnusedWithFile(cli.ReachFlags))
 }
 
-func (o *eventsOptions) run(ctx context.Context, path string) error {
+func (o *eventsOptions) run(ctx context.Context, args []string) error {
 	since, err := cli.ParseTime("since", o.since, o.Env.Now())
 	if err != nil {
 		return err
@@ -192,22 +230,17 @@ func (o *eventsOptions) run(ctx context.Context, path string) error {
 	if !until.IsZero() && since.After(until) {
 		return cli.UsageError("--since is after --until, so no event can match")
 	}
-	snapshots, file, err := openHistory(ctx, o.Factory, path)
+	file, err := openHistory(ctx, o.Factory, args, since, until)
 	if err != nil {
 		return err
 	}
 	defer file.Close() //nolint:errcheck // only read
-	var timeline model.Timeline
-	found := []model.Event{}
-	for s, err := range snapshots {
-		if err != nil {
-			return fmt.Errorf("read %s: %w", path, err)
-		}
-		for _, e := range timeline.Add(s) {
-			if (since.IsZero() || !e.At.Before(since)) && (until.IsZero() || !e.At.After(until)) && (e.Bad || !o.problems) {
-				found = append(found, e)
-			}
-		}
+	found, err := history.Events(file, file.options, nil)
+	if err != nil {
+		return fmt.Errorf("read %s: %w", file.name, err)
 	}
-	return o.Out.Print(document.Events(found))
+	found = slices.DeleteFunc(found, func(e model.Event) bool {
+		return e.At.Before(since) || (!until.IsZero() && e.At.After(until)) || (o.problems && !e.Bad)
+	})
+	return cmp.Or(o.Out.Print(document.Events(found)), file.partialError())
 }

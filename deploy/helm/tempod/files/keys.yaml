@@ -1238,7 +1238,7 @@ keys:
     trace_by_id: {blocks_per_shard: any, concurrent_shards: any, duration_slo: duration, external_enabled: any, hedge_requests_at: any, hedge_requests_up_to: any, query_shards: any, span_pruning_enabled: any, span_pruning_enabled_by_default: any, throughput_bytes_slo: number}
     url_deny_list: is not supported; block these URLs in a gateway
     weights: {max_regex_conditions: any, max_traceql_conditions: any, request_with_weights: any, retry_with_weights: any}
-  ring_admin: {audit_file: any, client_certificates: switch, downscale_without_credential: switch, redaction_without_credential: switch, token_file: any}
+  ring_admin: {audit_file: any, client_certificates: switch, downscale_without_credential: switch, journal_retention: duration, redaction_without_credential: switch, token_file: any}
   search_enabled: any
   server:
     admin_listen_address: any

@@ -68,6 +68,9 @@ func (c *Console) perform(r *http.Request, actor string, a attempt) (ringapi.Cha
 		result = "unchanged"
 	}
 	c.changes.WithLabelValues(a.action, result).Inc()
+	if o.changed && c.cfg.Changed != nil {
+		c.cfg.Changed(rec)
+	}
 	if aerr := c.audit.write(context.WithoutCancel(r.Context()), rec); aerr != nil {
 		c.log.ErrorContext(r.Context(), "failed to record the change", "action", a.action, "err", aerr)
 		o.warnings = append(o.warnings, "failed to record the change in the audit file")

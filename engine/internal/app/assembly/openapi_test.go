@@ -81,7 +81,9 @@ func content(t *testing.T, schemas reference.Schemas, body any) object {
 
 func (op operation) describe(t *testing.T, schemas reference.Schemas) object {
 	var failure any = plainText
-	if strings.Contains(op.route, ringapi.Prefix) || strings.Contains(op.route, traceapi.Prefix) || op.params == "format" {
+	if strings.Contains(op.route, ringapi.Prefix) || strings.Contains(op.route, traceapi.Prefix) ||
+		strings.Contains(op.route, traceapi.Queries) || strings.Contains(op.route, traceapi.SizePath) ||
+		op.params == "format" {
 		failure = ringapi.Error{}
 	}
 	o := object{"summary": op.summary, "parameters": op.parameterObjects(), "responses": object{

@@ -50,6 +50,8 @@ var parameters = map[string]parameter{
 	"start#metrics":  {"string", "", "Start in Unix seconds, nanoseconds or RFC 3339. Default: end minus since."},
 	"end#metrics":    {"string", "", "End in Unix seconds, nanoseconds or RFC 3339. Default: now."},
 	"since":          {"string", "30m", "Without start: the length of the time range. Default for metrics: 1h."},
+	"since#journal":  {"integer", "", "The earliest time to cover, in Unix seconds."},
+	"until":          {"integer", "", "The latest time to cover, in Unix seconds."},
 	"step":           {"string", "1m", "Time between samples, in seconds or as a duration. Default: by the time range."},
 	"exemplars":      {"integer", "5", "The largest number of exemplars."},
 	"maxSeries":      {"integer", "", "The largest number of series."},
@@ -140,6 +142,8 @@ func traceOperations() []operation {
 			returns: traceapi.DeletionList{}, shows: "ticket 7"},
 		{route: "GET " + traceapi.StoredTimes, summary: "List the ranges of time in which spans are stored",
 			params: "X-Scope-OrgID", returns: traceapi.Stored{}, shows: "ranges"},
+		{route: "GET " + traceapi.SizePath, summary: "Rank attributes, services and span names by their stored bytes",
+			params: "X-Scope-OrgID start end limit", returns: traceapi.Size{}, shows: "attributes"},
 		{route: "GET " + traceapi.UnkeptTraces, summary: "List the deleted traces and the retention, for an import",
 			params: "X-Scope-OrgID", returns: traceapi.Unkept{}, shows: "abc"},
 		{route: "GET " + traceapi.Losses, summary: "List the spans that damaged disks have lost",
@@ -202,6 +206,8 @@ func ringOperations() []operation {
 	const reason = "the machine was retired"
 	return []operation{
 		{route: "GET " + ringapi.PatternRings, summary: "List the rings", returns: ringapi.RingList{}},
+		{route: "GET " + ringapi.PathJournal, summary: "Get the journal of the rings, in the format of ringctl history",
+			params: "since#journal until", returns: plainText, refused: 404},
 		{route: "GET " + ringapi.PatternRing, summary: "Get a ring", params: "tokens", returns: ringapi.Ring{}, shows: "node-0"},
 		{route: "GET " + ringapi.PatternPartitionRing, summary: "Get a partition ring",
 			params: "tokens", returns: ringapi.PartitionRing{}, shows: "node-0"},

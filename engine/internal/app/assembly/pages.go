@@ -36,6 +36,7 @@ func (e *Engine) openPages(node *status.Node) (_ *ringadmin.Console, err error) 
 	cfg.SpanLog, cfg.RecentSpans = describeKafka, e.replicas.RecentSpans
 	cfg.Outlooks = ringadmin.NewOutlookReader(ownClient)
 	cfg.OpenClient = func(host client.Host) (*client.Client, error) { return node.OwnClient(e.routes, e.env, host) }
+	cfg.Changed = e.openJournal(node, ownClient)
 	cfg.WritePath = e.limits.WritePath
 	cfg.Visible = func(ctx context.Context, text string) string { return server.ViewerOf(ctx).Text(text) }
 	if node.Register != nil {

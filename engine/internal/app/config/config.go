@@ -436,6 +436,8 @@ type RingAdminConfig struct {
 	OpenDownscale      bool   `yaml:"downscale_without_credential"` // for rollout tools that have no credential
 	OpenRedaction      bool   `yaml:"redaction_without_credential"` // lets tempo-cli redact, which has no credential, delete traces
 	AuditFile          string `yaml:"audit_file"`
+	// JournalRetention is the time for which a cluster keeps the events of its rings in the bucket; 0 records none.
+	JournalRetention time.Duration `yaml:"journal_retention"`
 }
 
 // Secret is a string that prints as stars.

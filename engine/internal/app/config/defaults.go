@@ -66,6 +66,7 @@ func Default(target, dataDir string) Config {
 	}
 	c.Frontend.Page.Enabled = true
 	c.Frontend.DefaultSpansPerSet, c.Frontend.MaxSpansPerSet, c.Frontend.MaxExemplars = 3, 100, 100
+	c.RingAdmin.JournalRetention = 14 * 24 * time.Hour
 	c.Frontend.SlowQuery = 5 * time.Second
 	c.Worker.Ring = defaultRing(2)
 	c.Worker.MaxBackupAge = 36 * time.Hour

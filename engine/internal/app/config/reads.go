@@ -64,6 +64,7 @@ func (p *problems) reads(c *Config) {
 	p.check(!slices.ContainsFunc(slices.Collect(maps.Values(SLOs(c))), func(s SLOConfig) bool {
 		return s.Duration < 0 || s.Throughput < 0
 	}), "query_frontend: duration_slo and throughput_bytes_slo must not be negative")
+	p.check(c.RingAdmin.JournalRetention >= 0, "ring_admin.journal_retention must not be negative")
 	for _, name := range LoggedHeaders(c) {
 		p.check(!slices.Contains([]string{"authorization", "proxy-authorization", "cookie"}, strings.ToLower(name)),
 			"query_frontend.log_query_request_headers: %s would put credentials into the log; remove it", name)

@@ -54,6 +54,8 @@ type Node struct {
 	Receiver      *receiver.Receiver
 	Distributor   *distributor.Distributor
 	Frontend      *frontend.Frontend
+	// RecordOperation adds a change to the journal.
+	RecordOperation func(ringapi.Operation) error
 	// AnswerQueries serves [ringapi.NodeRequest].Queries.
 	AnswerQueries func(json.RawMessage) (any, error)
 }
@@ -83,6 +85,11 @@ func (p *Node) Serve(routes *server.Router) {
 		_ = json.Unmarshal(request, &req) // err reports an invalid request
 		if req.Queries != nil && p.AnswerQueries != nil {
 			return p.AnswerQueries(*req.Queries)
+		}
+		if req.Operation != nil && p.RecordOperation == nil {
+			return nil, errors.New("this process keeps no journal")
+		} else if req.Operation != nil {
+			return ringapi.Node{}, p.RecordOperation(*req.Operation)
 		}
 		if req.Flush {
 			for _, r := range p.Replicas {
@@ -128,7 +135,7 @@ func (p *Node) describeNode(settings string, leases []ringapi.Lease) ringapi.Nod
 			n.Stray = stray.Error()
 		}
 	}
-	n.Progress = p.Risks.Progress()
+	n.Progress, n.KeepsJournal = p.Risks.Progress(), p.RecordOperation != nil
 	if p.Receiver != nil {
 		n.Arrivals = p.Receiver.Arrivals()
 		if a, ok := p.Receiver.Addr(receiver.OTLPHTTP).(*net.TCPAddr); ok {

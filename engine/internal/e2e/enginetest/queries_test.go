@@ -31,7 +31,8 @@ func TestQueriesOfTwoFrontends(t *testing.T) {
 		"replication_factor: 3", "replication_factor: 1")
 	one, two := c.add("all", "node-0", "a").ready(), c.add("query-frontend", "frontend-1", "a").ready()
 	search := func(n *node, tenant, q string, status int) {
-		api{n.http, tenant}.administer(t, http.MethodGet, "/api/search?q="+url.QueryEscape(q), token(tenant), nil, status, nil)
+		path := "/api/search?q=" + url.QueryEscape(q)
+		api{n.http, tenant}.administer(t, http.MethodGet, path, token(tenant), nil, status, nil)
 	}
 	search(one, "a", `{ .user = "ann" }`, 200)
 	search(two, "a", `{.user="bob"}`, 200)
@@ -61,7 +62,8 @@ func TestQueriesOfTwoFrontends(t *testing.T) {
 	o.run(2, "no token", "queries")
 	o.run(5, `access to tenant "b"`, "queries", "--tenant", "b", "--token-file", filepath.Join(c.dir, "a"))
 	o.run(5, "admin access", "queries", "cancel", id, "--token-file", filepath.Join(c.dir, "all"))
-	o.runAt(two, 4, "no such query", "queries", "cancel", id, "--reason", "a try", "--token-file", filepath.Join(c.dir, "b"))
+	o.runAt(two, 4, "no such query", "queries", "cancel", id, "--reason", "a try",
+		"--token-file", filepath.Join(c.dir, "b"))
 	if log := two.logText(); !strings.Contains(log, "action=cancel-query") || !strings.Contains(log, `reason="a try"`) {
 		t.Errorf("the attempt is not audited:\n%s", log)
 	}

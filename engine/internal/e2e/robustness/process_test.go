@@ -41,6 +41,7 @@ func (w *world) launch(n *node) {
 	}
 	cfg := config.Default(config.TargetAll, n.disk.dir)
 	w.must(config.Parse(&cfg, []byte(w.configuration(n))))
+	cfg.RingAdmin.JournalRetention = 0 // it would read the whole cluster in every virtual minute
 	w.must(cfg.Validate())
 	w.fakeReserve(cfg.Storage.Trace.WAL.Path)
 	w.network.change(func() { delete(w.network.dark, n.ip) })

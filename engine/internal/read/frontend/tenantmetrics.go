@@ -43,8 +43,8 @@ type queryCounts struct {
 	lastUse                         uint64
 }
 
-// maxTenantSeries bounds the memory, because a client chooses the names of tenants. Beyond it, the counters that have been
-// idle for longest are dropped.
+// maxTenantSeries bounds the memory, because a client chooses the names of tenants. Beyond it, the counters that have
+// been idle for longest are dropped.
 const maxTenantSeries = 10_000
 
 var (

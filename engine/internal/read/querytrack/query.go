@@ -11,7 +11,7 @@ import (
 	"github.com/ringctl/ringctl/internal/spans/traceapi"
 )
 
-// Description says who runs a query, and what it asks for.
+// Description holds the caller and the content of a query.
 type Description struct {
 	Tenant, Kind string
 	Caller       traceapi.Caller

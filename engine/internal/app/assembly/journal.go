@@ -1,0 +1,65 @@
+package assembly
+
+import (
+	"context"
+	"crypto/rand"
+	"path/filepath"
+	"slices"
+
+	"github.com/ringctl/ringctl/client"
+	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/engine/internal/app/config"
+	"github.com/ringctl/ringctl/engine/internal/app/frontends"
+	"github.com/ringctl/ringctl/engine/internal/app/journal"
+	"github.com/ringctl/ringctl/engine/internal/app/status"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
+)
+
+// openJournal lets the process add to the journal of its cluster. A query-frontend also records and serves the journal.
+// The result records a change that the ring pages have made; it is nil without a journal.
+func (e *Engine) openJournal(node *status.Node, ownClient func() (*client.Client, error)) func(ringapi.Audit) {
+	c, log := e.cfg, e.log.With("part", "journal")
+	writers := []string{config.TargetFrontend, config.TargetIngester, config.TargetLiveStore, config.TargetWorker}
+	if !c.Clustered() || c.RingAdmin.JournalRetention == 0 || !slices.ContainsFunc(writers, c.Has) {
+		return nil
+	}
+	dir := filepath.Join(c.Storage.Trace.WAL.Path, "~journal")
+	store := journal.Open(e.storage.Bucket, dir, c.RingAdmin.JournalRetention, log)
+	e.life.Add("uploads of the journal", e.tenants.occupancy.After(store.Run))
+	node.RecordOperation = store.Record
+	if e.frontend != nil {
+		recorder := &journal.Recorder{Store: store, Fingerprint: e.rings.Fingerprint, IsChosen: e.isRecorder(),
+			Read: func(ctx context.Context) (*model.Snapshot, error) {
+				own, err := ownClient()
+				if err != nil {
+					return nil, err
+				}
+				return own.Snapshot(ctx)
+			}}
+		e.life.Add("journal", e.tenants.occupancy.After(e.rings.AfterJoin(recorder.Run)))
+		e.routes.Handle("GET "+ringapi.PathJournal, store)
+	}
+	return func(a ringapi.Audit) {
+		op := ringapi.Operation{Nonce: rand.Text(), Action: a.Action, Ring: a.Ring, IDs: []string{a.Subject},
+			Act: ringapi.Act{Actor: a.Actor + "@" + a.Remote, Reason: a.Reason}}
+		if err := store.Record(op); err != nil {
+			log.Warn("a change cannot be added to the journal", "action", a.Action, "err", err)
+		}
+	}
+}
+
+// isRecorder returns a test for whether this query-frontend records the journal: the one with the lowest instance ID
+// does. A process that has not found its cluster would record that all others are gone, so it waits.
+func (e *Engine) isRecorder() func(context.Context) bool {
+	hasFoundCluster := false
+	return func(ctx context.Context) bool {
+		if e.frontends == nil {
+			return true
+		}
+		hasFoundCluster = hasFoundCluster || !e.rings.Isolated()
+		others, _ := e.frontends.Others(ctx) // a node that does not respond records nothing useful
+		return hasFoundCluster && !slices.ContainsFunc(others, func(f frontends.Frontend) bool {
+			return f.KeepsJournal && f.Instance < e.cfg.Instance.ID
+		})
+	}
+}
