@@ -279,7 +279,7 @@ func (c *Cluster) fastJoin(ctx context.Context) error {
 		if joined, last = c.join(ctx, seeds, few); none != nil {
 			last = none
 		}
-		if joined == 0 && want == 1 && c.joinRemembered(ctx) {
+		if joined == 0 && want == 1 && c.cfg.Memory != nil && c.joinRemembered(ctx, c.cfg.Memory.LoadMembers()) {
 			return nil
 		}
 		if errors.Is(last, errOnlySelf) && want == 1 { // the first node of a cluster

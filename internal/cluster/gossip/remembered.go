@@ -43,6 +43,7 @@ func (c *Cluster) otherMembers() (addrs []string) {
 // that leave are not removed, because a node that is the last to stop must still know the others.
 func (c *Cluster) rememberMembers(ctx context.Context) {
 	saved := c.cfg.Memory.LoadMembers()
+	c.joinRemembered(ctx, saved) // seeds that have restarted together know only each other
 	for {
 		present := c.otherMembers()
 		known := slices.DeleteFunc(slices.Clone(present), func(a string) bool { return !slices.Contains(saved, a) })
@@ -66,11 +67,12 @@ func (c *Cluster) rememberMembers(ctx context.Context) {
 //
 // The addresses may have gone to other clusters since, and no operator has named them. So it joins only a node that
 // shows the ID of this cluster's bucket.
-func (c *Cluster) joinRemembered(ctx context.Context) (joined bool) {
-	if c.cfg.Memory == nil || c.kin == nil {
+func (c *Cluster) joinRemembered(ctx context.Context, remembered []string) (joined bool) {
+	if c.kin == nil {
 		return false
 	}
-	addrs := slices.DeleteFunc(c.cfg.Memory.LoadMembers(), func(a string) bool { return a == c.Addr() })
+	known := append(c.otherMembers(), c.Addr())
+	addrs := slices.DeleteFunc(slices.Clone(remembered), func(a string) bool { return slices.Contains(known, a) })
 	addrs = addrs[:min(len(addrs), maxRemembered)]
 	limited, cancel := context.WithTimeout(ctx, recallTimeout)
 	defer cancel()
@@ -89,7 +91,7 @@ func (c *Cluster) joinRemembered(ctx context.Context) (joined bool) {
 			continue
 		}
 		if n, _ := c.ml.Join([]string{addr}); n > 0 { // after an error, the next address is tried
-			c.log.Info("gossip: no seed has responded; joined through a member that the last process knew", "addr", addr)
+			c.log.Info("gossip: joined through a member that the last process knew", "addr", addr)
 			joined = true
 		}
 	}
