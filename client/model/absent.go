@@ -76,7 +76,7 @@ func (s *Snapshot) AbsentLines(ringName string) (lines []string) {
 		}
 	}
 	if len(needed) > 0 {
-		lines = append(lines, "absent: "+ringapi.DescribeAbsences(needed)+"; queries about that time fail")
+		lines = append(lines, "absent: "+ringapi.DescribeAbsences(needed)+"; queries fail")
 	}
 	if len(others) > 0 {
 		lines = append(lines, "absent: "+ringapi.DescribeAbsences(others)+"; other replicas have these spans too")

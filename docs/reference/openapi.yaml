@@ -2588,6 +2588,8 @@ components:
                 type: string
               state:
                 type: string
+              stopped:
+                type: boolean
               to:
                 type: string
               uploadedAt:

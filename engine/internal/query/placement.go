@@ -8,7 +8,11 @@ type Placement struct {
 	Factor    int
 	ZoneAware bool
 	ShardSize int
-	// Receives says that distributors send the tenant's spans to replicas of the called role, or have done so lately. A
-	// replica without any span of the tenant must then check whether it has missed some.
+	// Receives says that replicas of the called role may have spans of the tenant. A replica without any must then check
+	// whether it has missed some.
 	Receives bool
+	// NeedsAll asks a confirmation to wait for slow replicas too, because other disks are absent.
+	NeedsAll bool
+	// Copies is the number of replicas that must store a push before it is acknowledged; 0 for unknown.
+	Copies int
 }

@@ -180,6 +180,8 @@ type Job struct {
 	Blocks []string // ids of the blocks to read
 	// Summaries names summaries that may spare reading some of Blocks. The response is the same without them.
 	Summaries []string
+	// FixedList says that the query-frontend runs the previous release, which ignores [Response.MaxListAge].
+	FixedList bool
 }
 
 // Response is the complete or partial result of a request. The field that corresponds to the request's is set.
@@ -206,12 +208,9 @@ type Response struct {
 	// Located lists the traces of [Request.Locate] that each block has. It is nil if the querier runs a release that
 	// ignores that field.
 	Located map[string][]trace.ID
-	// FewestCopies is set while some recent spans may have fewer copies than the ring promises, because the
-	// replication factor was lower or zones were ignored. A request to all replicas tolerates fewer failures than this.
-	FewestCopies int
-	// SoleHolders names the replicas that may have the last copy of some spans, because another one has just left the
-	// ring. A request to all replicas is incomplete without them.
-	SoleHolders []string
+	// Heard lists the disks whose spans a replica has confirmed to have, with its own. It is empty if the replica has
+	// compared nothing, or runs the previous release.
+	Heard []uint64
 	// OwnBlocks lists those of [Request.OwnBlocks] that a replica has evaluated.
 	OwnBlocks []string
 	// MaxListAge is set if the response leaves out spans because blocks have had them for this long. An older list of

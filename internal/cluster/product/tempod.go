@@ -14,7 +14,8 @@ var nativeExit = Exit{Source: "internal/cluster/ringapi/node.go, engine/internal
 // package config.
 var tempod = Product{
 	Name: "tempod", Title: "tempod", KeysOf: "tempo", Mark: "tls.nodes_authenticated", Load: tempodLoad,
-	ConfigPage: "/status/config", HTTPPorts: []int{3200, 3100},
+	StillServing: []string{"the replicas are still copying the spans of"}, // it only holds up a rollout
+	ConfigPage:   "/status/config", HTTPPorts: []int{3200, 3100},
 	Native: true, ServesTraces: true, DefaultLabel: "tempod",
 	Targets: map[string][]string{"all": {Everything}, "scalable-single-binary": {Everything}},
 	Components: []Component{

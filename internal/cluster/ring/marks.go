@@ -26,6 +26,7 @@ const (
 	MarkHeld   = 0x68656c64
 	MarkCopies = 0x63707973
 	// MarkCopied identifies the absent disks since whose departure the replica has copied from all other replicas.
+	// Only release 0.7.0 sets it.
 	MarkCopied = 0x63706964
 )
 

@@ -20,10 +20,22 @@ const (
 	HeldByKafka      = "kafka"
 )
 
+// HolderIsOpen reports whether a disk may have taken pushes that its record does not show. A replica cannot write its
+// record before each acknowledgement, and must take spans while the bucket is down. So only a replica that has stopped
+// in good order can say which times its spans have.
+func HolderIsOpen(h *Holder) bool { return !h.Stopped && !h.InKafka && h.Ring != HeldByKafka }
+
 // HolderOverlaps reports whether a holder may have spans between two times. The times of records that Kafka has lost
 // say only when they were written. Nothing has read them, so their spans may have any timestamp.
 func HolderOverlaps(h *Holder, from, to time.Time) bool {
-	return h.Ring == HeldByKafka || (!h.From.After(to) && !h.To.Before(from))
+	return HolderIsOpen(h) || h.Ring == HeldByKafka || (!h.From.After(to) && !h.To.Before(from))
+}
+
+// HolderIsNeeded is the rule by which replicas, queriers and ringctl decide whether a result is complete. unheard has
+// all disks that the result has done without, and h is one of them. The result is complete if none of them is needed.
+// A forgotten disk is never needed, because it cannot be brought back, but it still makes its partners needed.
+func HolderIsNeeded(h *Holder, unheard []Holder) bool {
+	return h.State != HolderForgotten && HolderQuorum(h, unheard) != nil
 }
 
 // HolderQuorum returns the holders with which h may have all copies of a span, including h. It returns nil if every
@@ -61,7 +73,7 @@ func HolderQuorum(h *Holder, away []Holder) []Holder {
 }
 
 func mayShare(a, b *Holder) bool {
-	return a.Ring == b.Ring && a.Partition == b.Partition && HolderOverlaps(a, b.From, b.To)
+	return a.Ring == b.Ring && a.Partition == b.Partition && (HolderIsOpen(b) || HolderOverlaps(a, b.From, b.To))
 }
 
 // placeOf returns the unit that has at most one copy of a span which two holders share.

@@ -15,8 +15,14 @@ func disk(name, zone string, copies, firstStep, steps int) Holder {
 	from := noon.Add(time.Duration(firstStep) * HolderStep)
 	return Holder{
 		Disk: name, Instance: name, Ring: HeldByIngesters, State: HolderHolds, Zone: zone, ZoneAware: zone != "",
-		Copies: copies, From: from, To: from.Add(time.Duration(steps) * HolderStep), KeysPercent: 50,
+		Copies: copies, From: from, To: from.Add(time.Duration(steps) * HolderStep), KeysPercent: 50, Stopped: true,
 	}
+}
+
+// died returns a record that no orderly stop has made final.
+func died(h Holder) Holder {
+	h.Stopped = false
+	return h
 }
 
 func TestQuorum(t *testing.T) {
@@ -24,13 +30,14 @@ func TestQuorum(t *testing.T) {
 		away []Holder
 		want int
 	}{
-		"a single copy":                {[]Holder{disk("a", "", 1, 0, 2)}, 1},
-		"one of two copies":            {[]Holder{disk("a", "", 2, 0, 2)}, 0},
-		"two of two copies":            {[]Holder{disk("a", "", 2, 0, 2), disk("b", "", 2, 1, 2)}, 2},
-		"different times":              {[]Holder{disk("a", "", 2, 0, 2), disk("b", "", 2, 5, 2)}, 0},
-		"one zone":                     {[]Holder{disk("a", "x", 2, 0, 2), disk("b", "x", 2, 0, 2)}, 0},
-		"two zones":                    {[]Holder{disk("a", "x", 2, 0, 2), disk("b", "y", 2, 0, 2)}, 2},
-		"the partner has three copies": {[]Holder{disk("a", "", 2, 0, 2), disk("b", "", 3, 0, 2)}, 0},
+		"a single copy":                     {[]Holder{disk("a", "", 1, 0, 2)}, 1},
+		"one of two copies":                 {[]Holder{disk("a", "", 2, 0, 2)}, 0},
+		"two of two copies":                 {[]Holder{disk("a", "", 2, 0, 2), disk("b", "", 2, 1, 2)}, 2},
+		"different times":                   {[]Holder{disk("a", "", 2, 0, 2), disk("b", "", 2, 5, 2)}, 0},
+		"different times, but one has died": {[]Holder{disk("a", "", 2, 0, 2), died(disk("b", "", 2, 5, 2))}, 2},
+		"one zone":                          {[]Holder{disk("a", "x", 2, 0, 2), disk("b", "x", 2, 0, 2)}, 0},
+		"two zones":                         {[]Holder{disk("a", "x", 2, 0, 2), disk("b", "y", 2, 0, 2)}, 2},
+		"the partner has three copies":      {[]Holder{disk("a", "", 2, 0, 2), disk("b", "", 3, 0, 2)}, 0},
 	} {
 		if got := HolderQuorum(&c.away[0], c.away); len(got) != c.want {
 			t.Errorf("%s: got a quorum of %d, want %d", name, len(got), c.want)
@@ -88,7 +95,7 @@ func TestQuorumMissesNoSetOfDisks(t *testing.T) {
 }
 
 func TestMarksCarryARecord(t *testing.T) {
-	holding := disk("00a1b2c3d4e5", "x", 2, 0, 3)
+	holding := died(disk("00a1b2c3d4e5", "x", 2, 0, 3))
 	holding.Ring, holding.Version, holding.Partition, holding.InKafka = HeldByLiveStores, 1_900_000_000_000, 70_000, true
 	empty := Holder{Disk: "f00000000001", Version: 7, State: HolderEmpty, Ring: HeldByIngesters, Instance: "i"}
 	for _, want := range []Holder{holding, empty} {

@@ -19,6 +19,8 @@ type Holder struct {
 	// From and To bound the timestamps of the spans. For deleted records, they bound the time of their writing.
 	From time.Time `json:"from,omitzero"`
 	To   time.Time `json:"to,omitzero"`
+	// Stopped says that the replica has stopped in good order. Otherwise it may have taken further spans of any time.
+	Stopped bool `json:"stopped,omitempty"`
 	// Copies is the lowest number of disks that have any of the spans. ZoneAware says that they are in different zones.
 	Copies    int  `json:"copies,omitempty"`
 	ZoneAware bool `json:"zoneAware,omitempty"`
@@ -65,8 +67,8 @@ type Absence struct {
 
 // ForgetDisks says that the disks of some holders will not return.
 type ForgetDisks struct {
-	// Versions has the version of the record that the operator has seen, for each disk. A later record stays as it is,
-	// because it may be of more spans.
+	// Versions has the version of the record that the operator has seen, for each disk. A later record stays as it is
+	// if its replica has run again.
 	Versions map[string]int64 `json:"versions"`
 	// AcceptLoss says that the operator has confirmed a loss. Otherwise the request has no effect if it would cause one.
 	AcceptLoss bool `json:"acceptLoss,omitempty"`

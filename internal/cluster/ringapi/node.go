@@ -65,6 +65,7 @@ type Node struct {
 	// KeepsJournal is true if it adds changes to the journal of the cluster.
 	KeepsJournal bool `json:"keepsJournal,omitempty"`
 	// OutdatedIn names the rings in which it holds spans from before a long outage. Other replicas count in its place.
+	// Only release 0.7.0 sets it.
 	OutdatedIn []string `json:"outdatedIn,omitempty"`
 	// FillingDisks are those of its disks that are full, or will be within three days.
 	FillingDisks []Disk `json:"fillingDisks,omitempty"`

@@ -107,7 +107,8 @@ func (e *Engine) openRegister() error {
 	}
 	rc := register.Config{
 		Bucket: e.storage.Bucket, File: filepath.Join(c.Storage.Trace.WAL.Path, "replicas.json"), View: e.rings.ReplicaView,
-		Visible: horizon.VisibleAfter(e.cfg),
+		Visible: horizon.VisibleAfter(c), Listed: max(horizon.ListedAfter(c.Storage.Trace.Poll), time.Minute),
+		Exchange: e.peers.ExchangeRecords,
 	}
 	if c.Has(config.TargetQuerier) || (c.Has(config.TargetFrontend) && c.UsesKafka()) { // no ring shows what Kafka loses
 		rc.Poll = c.Storage.Trace.Poll

@@ -45,8 +45,10 @@ func (e *Engine) openIngester() error {
 		Role: peer.RoleIngester, Placement: replica.NewPlacement(instance.Ring),
 		View: func() uint64 { return instance.Ring().OwnersHash() },
 	})
-	record := register.OwnConfig{Replica: r, Pushed: store, Done: shutdown.DrainedOf(instance)}
-	e.keepRecord(config.TargetIngester, instance, record)
+	e.keepRecord(config.TargetIngester, instance, r, register.OwnConfig{
+		Done: shutdown.DrainedOf(instance), UploadsAtEnd: e.cfg.Ingester.Recent.FlushOnShutdown,
+		Expects: func() bool { return slices.Contains(e.limits.WritePaths(), config.PathReplicated) },
+	})
 	e.addReplica(config.TargetIngester, peer.RoleIngester, r, replica.NewIngester(r, instance))
 	e.life.Ready.Add("spans of other ingesters", r.CaughtUp)
 	e.shutdown.AddIngester(instance, e.rings)
@@ -93,12 +95,15 @@ func (e *Engine) openLiveStore() error {
 		View:     func() uint64 { return owned.Ring().OwnersHash() },
 		ViewTime: func() int64 { return owned.Ring().LastChange() },
 	})
-	record := register.OwnConfig{Replica: r, Pushed: store, Done: owned.Retired}
-	record.Holder.Partition = owned.ID()
+	record := register.OwnConfig{Done: owned.Retired, Expects: func() bool {
+		p, ok := owned.Current()
+		return ok && p.State != partition.Inactive && slices.Contains(e.limits.WritePaths(), config.PathPartitions)
+	}}
+	record.Holder.Partition, record.UploadsAtEnd = owned.ID(), e.cfg.LiveStore.Recent.FlushOnShutdown
 	if f, ok := follower.(*livestore.Follower); ok {
 		record.FromKafka = f.Store()
 	}
-	e.keepRecord(config.TargetLiveStore, instance, record)
+	e.keepRecord(config.TargetLiveStore, instance, r, record)
 	e.addReplica(config.TargetLiveStore, peer.RoleLiveStore, r, livestore.New(r, owned, time.Now))
 	e.shutdown.AddLiveStore(shutdown.LiveStore{
 		Instance: instance, Partition: owned, Gossip: e.rings, IsUnused: isUnused, Flush: store.Flush, Kafka: e.spans,
@@ -166,7 +171,7 @@ func (e *Engine) newReplica(
 
 // keepRecord keeps the record of a replica's disk. It must come before the service of the replica is added, so that the
 // last record follows the last upload.
-func (e *Engine) keepRecord(name string, instance *membership.Instance, c register.OwnConfig) {
+func (e *Engine) keepRecord(name string, instance *membership.Instance, r *replica.Replica, c register.OwnConfig) {
 	if !e.cfg.Clustered() {
 		return
 	}
@@ -174,11 +179,16 @@ func (e *Engine) keepRecord(name string, instance *membership.Instance, c regist
 	if e.rings.Cluster != nil {
 		c.Holder.Gossip = e.rings.Cluster.Addr()
 	}
-	c.File, c.Publish = filepath.Join(e.cfg.Storage.Trace.WAL.Path, name, "disk-id"), instance.SetMarks
+	c.Dir, c.Publish, c.Addr = filepath.Join(e.cfg.Storage.Trace.WAL.Path, name), instance.SetMarks, e.rings.Addr
+	c.Replica, c.Pushed, c.Damaged = r, r.Store(), r.Store().HasFoundDamage()
+	c.LongestExport = e.cfg.Distributor.Timeout
 	own := e.register.Keep(c)
-	e.shutdown.AddRecord(own)
+	r.SetRecord(own)
 	e.life.Ready.Add("replaced disks of ring "+name, func() error {
 		if e.tenants.occupancy.Err() != nil { // that is reported, and the records are not read before
+			return nil
+		}
+		if name == config.TargetIngester && r.CaughtUp() != nil { // ringctl must not take it for one that serves
 			return nil
 		}
 		return own.Ready()

@@ -44,6 +44,9 @@ func (e *Engine) openServers() error {
 	if e.frontend != nil {
 		e.frontend.RegisterStreaming(nodes)
 	}
+	if e.register != nil {
+		peerpb.RegisterRegisterServer(nodes, e.register)
+	}
 	healthpb.RegisterHealthServer(nodes, node.Checks.HealthServer())
 	if err := e.serveTraceAdmin(console, nodes.Server); err != nil {
 		return err

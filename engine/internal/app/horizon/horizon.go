@@ -34,11 +34,6 @@ func InBlocks(c *config.Config, r config.RecentConfig) time.Duration {
 	return untilListed(c, untilCut(r))
 }
 
-// InBlocksOnAnyPath is [InBlocks] for a span whose write path is not known.
-func InBlocksOnAnyPath(c *config.Config) time.Duration {
-	return untilListed(c, max(untilCut(c.Ingester.Recent), untilPartitionBlock(c)))
-}
-
 // RecentFor returns how long after its end a replica may hold the spans of a block, in memory or in a block of its own
 // that is not yet merged with the others.
 func RecentFor(c *config.Config) time.Duration {

@@ -98,7 +98,7 @@ func (o *Overrides) setOperator(limits *tenant.Overrides) {
 	defer o.mu.Unlock()
 	o.operator = limits
 	o.combine()
-	o.placing.Store(newPlacing(limits).after(o.placing.Load(), time.Now()))
+	o.placing.Store(newPlacing(limits))
 }
 
 // SetSettings replaces the limits that tenants have set themselves.

@@ -3,14 +3,11 @@ package limits
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strconv"
-	"time"
 
 	"github.com/cespare/xxhash/v2"
 
 	"github.com/ringctl/ringctl/engine/internal/app/config"
-	"github.com/ringctl/ringctl/engine/internal/app/horizon"
 	"github.com/ringctl/ringctl/engine/internal/app/rings"
 	"github.com/ringctl/ringctl/engine/internal/node/peer"
 	"github.com/ringctl/ringctl/engine/internal/read/querier"
@@ -21,35 +18,12 @@ import (
 
 // placing is one version of the overrides that place spans. Tenants cannot set these themselves.
 type placing struct {
-	limits        *tenant.Overrides
-	shards, paths uint64          // see ShardsOf and pathsOf
-	former        []formerPlacing // with other write paths, the oldest first
-}
-
-// formerPlacing is a version of the overrides that was in force until a time.
-type formerPlacing struct {
 	limits *tenant.Overrides
-	until  time.Time
+	shards uint64 // see ShardsOf
 }
-
-// formerPlacings bounds the versions that a process remembers.
-const formerPlacings = 8
 
 func newPlacing(limits *tenant.Overrides) *placing {
-	return &placing{limits: limits, shards: ShardsOf(limits), paths: pathsOf(limits, "")}
-}
-
-// after makes a new version remember the one before it, which is nil at the start. It returns p.
-func (p *placing) after(before *placing, now time.Time) *placing {
-	switch {
-	case before == nil:
-	case before.paths == p.paths:
-		p.former = before.former
-	default:
-		kept := before.former[max(0, len(before.former)+1-formerPlacings):]
-		p.former = append(slices.Clone(kept), formerPlacing{before.limits, now})
-	}
-	return p
+	return &placing{limits: limits, shards: ShardsOf(limits)}
 }
 
 func (p *placing) shardSize(tenantID string) int {
@@ -82,14 +56,9 @@ func fingerprint(limits *tenant.Overrides, setting func(tenant.Limits) any) uint
 
 // ForReplica returns the function with which the replica of a role reads the overrides.
 func (o *Overrides) ForReplica(role peer.Role) func() replica.Overrides {
-	path := config.PathReplicated
-	if role == peer.RoleLiveStore {
-		path = config.PathPartitions
-	}
 	return func() replica.Overrides {
 		p := o.placing.Load()
-		receives := func(id string) bool { return o.pathIn(p.limits, id) == path }
-		out := replica.Overrides{Paths: p.paths, Receives: receives}
+		var out replica.Overrides
 		if role == peer.RoleIngester { // the owners of a partition share all its tenants
 			out.Shards, out.ShardSize = p.shards, p.shardSize
 		}
@@ -100,22 +69,13 @@ func (o *Overrides) ForReplica(role peer.Role) func() replica.Overrides {
 // ForQuerier returns the function with which a querier reads the rings and the overrides, each of them once.
 func (o *Overrides) ForQuerier(watched *rings.Replicas) func(tenantID string) querier.Placement {
 	shards := replica.NewPlacement(watched.Ingesters.Ring)
-	inBlocks := horizon.InBlocksOnAnyPath(o.process)
 	return func(tenantID string) querier.Placement {
 		p, ingesters := o.placing.Load(), watched.Ingesters.Ring()
 		size, path := p.shardSize(tenantID), o.pathIn(p.limits, tenantID)
-		changed, wasPushed := false, false
-		for _, f := range p.former {
-			if was := o.pathIn(f.limits, tenantID); time.Since(f.until) < inBlocks {
-				changed = changed || (was == config.PathReplicated) != (path == config.PathReplicated)
-				wasPushed = wasPushed || was == config.PathPartitions
-			}
-		}
 		return querier.Placement{
 			Ingesters: ingesters, Shard: shards.Shard(ingesters, tenantID, size), ShardSize: size,
 			LiveStores: watched.LiveStores.Ring(), Partitions: watched.Partitions.Ring(),
-			InPartitions: path != config.PathReplicated, Pushed: path == config.PathPartitions, PathChanged: changed,
-			WasPushed: wasPushed,
+			InPartitions: path != config.PathReplicated, Pushed: path == config.PathPartitions,
 		}
 	}
 }

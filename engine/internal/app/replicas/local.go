@@ -112,17 +112,6 @@ func (l Local) CannotStore() map[string]string {
 	return reasons
 }
 
-// RingsWithOutdatedSpans returns [ringapi.Node].OutdatedIn.
-func (l Local) RingsWithOutdatedSpans() (names []string) {
-	for role, r := range l {
-		if r.Store().HasAnyOutdated() {
-			names = append(names, ringOf[role])
-		}
-	}
-	slices.Sort(names)
-	return names
-}
-
 // WriteStatus lists the replicas that hold the same recent spans as those of this process. Its notes are
 // only about the tenants that shows accepts.
 func (l Local) WriteStatus(w io.Writer, shows func(tenantID string) bool) {

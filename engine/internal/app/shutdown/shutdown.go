@@ -25,13 +25,6 @@ type Sequence struct {
 	process   *lifecycle.Process
 	pod       *kubernetes.Pod // nil outside Kubernetes
 	handovers []handover
-	records   []Record
-}
-
-// Record is the record of a replica's disk.
-type Record interface {
-	// Stopping notes that the replica is about to stop.
-	Stopping(ctx context.Context)
 }
 
 // handover lets a replica serve after the request to stop until the others can do without it. The error tells what will
@@ -56,9 +49,6 @@ func New(ctx context.Context, c Config, p *lifecycle.Process) *Sequence {
 	return s
 }
 
-// AddRecord adds a record that learns of the stop after the handovers.
-func (s *Sequence) AddRecord(r Record) { s.records = append(s.records, r) }
-
 // Run runs the process until ctx ends. The process then stops being ready, but it goes on serving: first for the delay,
 // in which load balancers notice that, and then until its replicas are handed over. Only then do the services stop.
 func (s *Sequence) Run(ctx context.Context) error {
@@ -68,9 +58,6 @@ func (s *Sequence) Run(ctx context.Context) error {
 		s.process.Ready.Drain()
 		_ = clock.Sleep(running, s.cfg.Delay) // if a service has failed, the next steps return at once too
 		s.handOver(running)
-		for _, r := range s.records {
-			r.Stopping(running)
-		}
 		stopServices()
 	})()
 	return s.process.Run(running)

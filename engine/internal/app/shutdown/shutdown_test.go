@@ -13,12 +13,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/app/lifecycle"
 )
 
-type recordFunc func()
-
-func (f recordFunc) Stopping(context.Context) { f() }
-
-// A process serves through the delay, and through a handover that never succeeds. Its records learn of the stop before
-// its services end.
+// A process serves through the delay, and through a handover that never succeeds.
 func TestServicesOutliveTheDelayAndTheHandover(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := &lifecycle.Process{Log: slog.New(slog.DiscardHandler)}
@@ -38,12 +33,10 @@ func TestServicesOutliveTheDelayAndTheHandover(t *testing.T) {
 			<-ctx.Done()
 			return ctx.Err()
 		}}}
-		s.AddRecord(recordFunc(func() { note("record") }))
 		stopped, stop := context.WithCancel(t.Context())
 		stop()
 		want := []string{
 			"handover begins after 5s: application is stopping",
-			"record after 1m5s: application is stopping",
 			"service ends after 1m5s: application is stopping",
 		}
 		if err := s.Run(stopped); err != nil || !slices.Equal(got, want) {

@@ -57,10 +57,10 @@ func (p *Node) forgetDisks(req *ringapi.NodeRequest) error {
 	if req.Act == nil {
 		return forget()
 	}
-	named := slices.DeleteFunc(p.AbsentReplicas(), func(a ringapi.Absence) bool {
-		_, isNamed := req.Forget.Versions[a.Disk]
-		return !isNamed
-	})
+	named := p.Register.Named(*req.Forget)
+	if len(named) == 0 { // their records are closed
+		return forget()
+	}
 	rec := ringapi.Audit{Actor: "ringctl:" + req.Act.Actor, Reason: req.Act.Reason,
 		Subject: strings.Join(ringapi.AbsentNames(named), ", ")}
 	return p.giveUp(ctx, rec, ringapi.DescribeAbsences(named), forget)

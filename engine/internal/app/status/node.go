@@ -144,7 +144,6 @@ func (p *Node) describeNode(settings string, leases []ringapi.Lease) ringapi.Nod
 	}
 	n.CannotStore, n.LostSpans = p.Replicas.CannotStore(), p.Replicas.LostSpans()
 	n.FillingDisks, n.Risks, n.Absent = p.Storage.FillingDisks(), p.Risks.Current(time.Now()), p.AbsentReplicas()
-	n.OutdatedIn = p.Replicas.RingsWithOutdatedSpans()
 	if p.Distributor != nil {
 		n.Traffic, n.Admission = p.Distributor.Failures(), p.Distributor.Admission()
 	}

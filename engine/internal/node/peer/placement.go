@@ -11,7 +11,7 @@ func encodePlacement(p *query.Placement) *peerpb.Placement {
 	}
 	return &peerpb.Placement{
 		Process: validText(p.Process), Factor: uint32(p.Factor), ZoneAware: p.ZoneAware, ShardSize: int64(p.ShardSize),
-		Receives: p.Receives,
+		Receives: p.Receives, Copies: uint32(p.Copies), NeedsAll: p.NeedsAll,
 	}
 }
 
@@ -21,6 +21,6 @@ func decodePlacement(p *peerpb.Placement) *query.Placement {
 	}
 	return &query.Placement{
 		Process: p.GetProcess(), Factor: int(p.GetFactor()), ZoneAware: p.GetZoneAware(),
-		ShardSize: int(p.GetShardSize()), Receives: p.GetReceives(),
+		ShardSize: int(p.GetShardSize()), Receives: p.GetReceives(), Copies: int(p.GetCopies()), NeedsAll: p.GetNeedsAll(),
 	}
 }

@@ -25,6 +25,7 @@ var mayRepeat = map[string]bool{
 	peerpb.Reconciler_Digest_FullMethodName: true,
 	peerpb.Reconciler_Keys_FullMethodName:   true,
 	peerpb.Reconciler_Spans_FullMethodName:  true,
+	peerpb.Register_Exchange_FullMethodName: true,
 	peerpb.Surveyor_Survey_FullMethodName:   true,
 	peerpb.Surveyor_Sums_FullMethodName:     true,
 }

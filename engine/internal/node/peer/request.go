@@ -36,7 +36,7 @@ func checkVersion(version uint32) error {
 func encodeJob(job *query.Job) *peerpb.JobRequest {
 	return &peerpb.JobRequest{
 		Request: encodeRequest(&job.Request, peerpb.Role_ROLE_UNSPECIFIED),
-		Recent:  job.Recent, Blocks: job.Blocks, Summaries: job.Summaries,
+		Recent:  job.Recent, Blocks: job.Blocks, Summaries: job.Summaries, RenewsList: !job.FixedList,
 	}
 }
 

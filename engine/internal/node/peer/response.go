@@ -30,7 +30,7 @@ func encodeResponse(r *query.Response, mem *budget.Budget) (*peerpb.QueryRespons
 	out := &peerpb.QueryResponse{Incomplete: validText(r.Incomplete.Text), IncompleteCode: uint32(r.Incomplete.Code)}
 	out.Missing, out.Gaps = encodeGaps(r.Missing)
 	out.Split, out.Holds, out.OwnBlocks = encodeSplitReport(r.Split), r.Holds, r.OwnBlocks
-	out.FewestCopies, out.SoleHolders = uint32(r.FewestCopies), r.SoleHolders
+	out.Heard = r.Heard
 	out.Declined, out.MaxListAge = encodeTokens(r.Declined), int64(r.MaxListAge)
 	encodeTraceLists(out, r)
 	for _, t := range r.Late {
@@ -69,8 +69,7 @@ func decodeResponse(ctx context.Context, q *query.Request, r *peerpb.QueryRespon
 	}
 	out.Missing = decodeGaps(r.GetMissing(), r.GetGaps())
 	out.Incomplete = gap.Gap{Code: gap.Code(r.GetIncompleteCode()), Text: r.GetIncomplete()}
-	out.Holds, out.OwnBlocks, out.FewestCopies = r.GetHolds(), r.GetOwnBlocks(), int(r.GetFewestCopies())
-	out.SoleHolders = r.GetSoleHolders()
+	out.Holds, out.OwnBlocks, out.Heard = r.GetHolds(), r.GetOwnBlocks(), r.GetHeard()
 	out.MaxListAge = time.Duration(r.GetMaxListAge())
 	for _, t := range r.GetLate() {
 		out.Late = append(out.Late, decodeTimes(t))

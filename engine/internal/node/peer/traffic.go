@@ -29,6 +29,7 @@ var purposes = map[string]traffic.Purpose{
 	peerpb.Reconciler_Digest_FullMethodName:          traffic.Comparison,
 	peerpb.Surveyor_Survey_FullMethodName:            traffic.Comparison,
 	peerpb.Surveyor_Sums_FullMethodName:              traffic.Comparison,
+	peerpb.Register_Exchange_FullMethodName:          traffic.Comparison,
 	peerpb.Reconciler_Keys_FullMethodName:            traffic.Repair,
 	peerpb.Reconciler_Spans_FullMethodName:           traffic.Repair,
 }

@@ -89,7 +89,7 @@ func (q *Querier) plan(req *query.Request, excluded Excluded) Plan {
 				without[key] = x
 			}
 		}
-		if p := q.planner.Plan(req, without); len(p.Missing) == 0 && len(p.IfHeld) == 0 {
+		if p := q.planner.Plan(req, without); len(p.Missing) == 0 {
 			return p
 		}
 	}

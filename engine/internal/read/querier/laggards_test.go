@@ -15,64 +15,36 @@ import (
 )
 
 // withSpans completes the responses of a slow cluster as replicas with spans do.
-type withSpans struct {
-	slow
-	soleHolders []string
-}
+type withSpans struct{ slow }
 
 func (h withSpans) Query(ctx context.Context, addr string, role peer.Role, q *query.Request) (*query.Response, error) {
 	response, err := h.slow.Query(ctx, addr, role, q)
 	if err == nil {
-		response.Holds, response.SoleHolders = true, h.soleHolders
+		response.Holds = true
 	}
 	return response, err
-}
-
-func TestASearchMissesALastCopyOnAReplicaThatItTakesForUnhealthy(t *testing.T) {
-	searching := query.Request{Search: &search.Request{Query: `{ }`, Start: 1, End: 20e9, Limit: 5, SpansPerSet: 1}}
-	asked := replicaOf("b")
-	asked.Role = peer.RoleIngester
-	plan := always(Plan{Replicas: []Replica{asked}, Covered: alwaysCovered, absent: []string{"a"}})
-	for holder, want := range map[string]int{"a": 1, "b": 0} {
-		c := &cluster{plan: plan, sources: map[string]columnar.Source{"b": spans(t, 5)}}
-		h := withSpans{slow{c, nil}, []string{holder}}
-		q := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: 10 * time.Second}, h, querytest.Blocks(h.Open), h)
-		response, err := q.RunJob(t.Context(), &query.Job{Request: searching, Recent: true})
-		if err != nil || len(response.Missing) != want {
-			t.Errorf("%s may have the last copy: got %+v, %v; want %d gaps", holder, response, err, want)
-		}
-	}
 }
 
 func TestQueriesAvoidAKnownSlowReplica(t *testing.T) {
 	const fast, long = 10 * time.Millisecond, 3 * time.Second
 	type durations = []time.Duration
 	searching := query.Request{Search: &search.Request{Query: `{ }`, Start: 1, End: 20e9, Limit: 5, SpansPerSet: 1}}
-	tolerating := func(failed int) func(Excluded) Plan {
-		return always(Plan{
-			Replicas: []Replica{replicaOf("a"), replicaOf("b"), replicaOf("c")},
-			Covered:  func(x Excluded) bool { return len(x) <= failed },
-		})
-	}
+	tolerating := func(failed int) func(Excluded) Plan { return always(withCopies(failed+1, "a", "b", "c")) }
 	avoided, awaited := durations{long, long, fast, long, fast}, slices.Repeat(durations{long}, 5)
 	for name, c := range map[string]struct {
-		req         query.Request
-		plan        func(Excluded) Plan
-		soleHolders []string
-		want        durations // slowFor passes before the fourth query
+		req  query.Request
+		plan func(Excluded) Plan
+		want durations // slowFor passes before the fourth query
 	}{
-		"a count takes another owner":    {countRequest(), owners([]string{"a", "c"}, []string{"b"}), nil, avoided},
-		"a count needs the only owner":   {countRequest(), owners([]string{"a"}, []string{"b"}), nil, awaited},
-		"a search does without it":       {searching, tolerating(1), nil, avoided},
-		"a search needs it for a quorum": {searching, tolerating(0), nil, awaited},
-		"a search needs its last copies": {
-			searching, tolerating(1), []string{"a"}, durations{long, long, fast + long, long, fast + long},
-		},
+		"a count takes another owner":    {countRequest(), owners([]string{"a", "c"}, []string{"b"}), avoided},
+		"a count needs the only owner":   {countRequest(), owners([]string{"a"}, []string{"b"}), awaited},
+		"a search does without it":       {searching, tolerating(1), avoided},
+		"a search needs it for a quorum": {searching, tolerating(0), awaited},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			sources := map[string]columnar.Source{"a": spans(t, 5), "b": spans(t, 5), "c": spans(t, 5)}
 			takes := map[string]time.Duration{"a": long, "b": fast, "c": fast}
-			h := withSpans{slow{&cluster{plan: c.plan, sources: sources}, takes}, c.soleHolders}
+			h := withSpans{slow{&cluster{plan: c.plan, sources: sources}, takes}}
 			q := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: 10 * time.Second}, h, querytest.Blocks(h.Open), h)
 			var got durations
 			for n := range c.want {

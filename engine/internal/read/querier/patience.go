@@ -84,7 +84,6 @@ func (r *round) await(ctx context.Context, c *calls) {
 			c.cancelAll(why)
 		}
 		if ctx.Err() == nil && r.waitsOnlyForSlow(c.pending) && r.canSpare(c.pending) {
-			r.sparedSlow = true
 			c.cancelAll(errSlow)
 		}
 	}
@@ -147,5 +146,5 @@ func (r *round) canSpare(pending map[int]ReplicaKey) bool {
 	if r.q.CountOnce() {
 		return len(r.querier.planner.Plan(r.q, without).Missing) <= len(r.plan.Missing)
 	}
-	return r.plan.Covered != nil && r.plan.Covered(without)
+	return len(r.plan.judgeWithout(without).needed) == 0
 }

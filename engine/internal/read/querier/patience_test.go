@@ -100,10 +100,7 @@ func countRequest() query.Request {
 func TestSlowReplicas(t *testing.T) {
 	const s, stuck = time.Second, time.Hour
 	type takes = map[string]time.Duration
-	anyTwo := always(Plan{
-		Replicas: []Replica{replicaOf("a"), replicaOf("b"), replicaOf("c")},
-		Covered:  func(x Excluded) bool { return len(x) <= 1 },
-	})
+	anyTwo := always(withCopies(2, "a", "b", "c"))
 	abc := []string{"a", "b", "c"}
 	for name, c := range map[string]struct {
 		req   query.Request

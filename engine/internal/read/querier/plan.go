@@ -11,6 +11,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/engine/internal/support/gap"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
 // Plan lists the replicas to query for recent spans.
@@ -18,28 +19,11 @@ type Plan struct {
 	Replicas []Replica
 	Local    []columnar.Source // of replicas in this process that share their spans with no other
 	Missing  []gap.Gap         // spans that no replica can return, and why
-	// Covered reports whether the other replicas have all spans without the excluded ones. Nil: they have not.
-	Covered func(Excluded) bool
-	// Unhealthy are the replicas that are left out. They are why the others may not cover one that fails.
-	Unhealthy []string
-	// IfHeld are gaps on a write path that the tenant does not use. They count only if a replica of that path has
-	// spans of the tenant, which it got before the tenant moved.
-	IfHeld []gap.Gap
 	// Settling says that replicas are starting or stopping, so a gap may close in a moment.
 	Settling bool
-	// coveredIfHeld is Covered for a write path that the tenant does not use, see IfHeld. It may be nil.
-	coveredIfHeld func(Excluded) bool
-	// absent are the ingesters that a request to all replicas leaves out.
-	absent []string
-}
-
-// addUnreachable records spans of which no owner responds.
-func (p *Plan) addUnreachable(inUse bool, gaps ...gap.Gap) {
-	if inUse {
-		p.AddGaps(gaps...)
-	} else {
-		p.IfHeld = append(p.IfHeld, gaps...)
-	}
+	// doubt is set if further disks than those of the groups may have spans.
+	doubt  error
+	groups map[groupID]*group
 }
 
 // AddGaps records spans that no replica can return.
@@ -71,6 +55,8 @@ type Replica struct {
 	Split *query.Split
 	Moved bool
 	disk  uint64 // see [query.Request]
+	mark  uint64 // see [ringapi.MarkOf]
+	group groupID
 	// share has the tokens for which the replica answers if traces are joined across write paths.
 	share []ring.TokenRange
 }
@@ -87,7 +73,7 @@ func (k ReplicaKey) compare(o ReplicaKey) int {
 
 // at returns the same request for the process of a ring entry.
 func (r Replica) at(i *ring.Instance) Replica {
-	r.ID, r.Addr, r.disk = i.ID, i.Addr, i.Versions[ring.MarkDisk]
+	r.ID, r.Addr, r.disk, r.mark = i.ID, i.Addr, i.Versions[ring.MarkDisk], ringapi.MarkOf(i)
 	return r
 }
 
@@ -123,14 +109,14 @@ type Rings struct {
 // Plan implements [Planner]. Requests that count each span once, or evaluate whole traces, go to one owner of each token or
 // partition, other requests to all healthy replicas.
 func (r *Rings) Plan(q *query.Request, excluded Excluded) Plan {
-	var p Plan
+	p := Plan{groups: map[groupID]*group{}}
 	now, one := r.Now(), &placed{r, r.Place(q.Tenant)}
-	ingesters := one.planIngesters(&p, q, excluded, now)
-	liveStores := one.planLiveStores(&p, q, excluded, now)
-	if !one.needs(peer.RoleLiveStore) {
-		p.coveredIfHeld, liveStores = liveStores, alwaysCovered
+	for _, d := range one.at.Disks {
+		g := p.group(groupID{d.Ring, d.Partition})
+		g.recorded = append(g.recorded, d)
 	}
-	p.Covered = func(x Excluded) bool { return ingesters(x) && liveStores(x) }
+	one.planIngesters(&p, q, excluded, now)
+	one.planLiveStores(&p, q, excluded, now)
 	p.Settling = inTransition(one.at.Ingesters, now) || inTransition(one.at.LiveStores, now)
 	return p
 }
@@ -145,5 +131,3 @@ func inTransition(r *ring.Ring, now time.Time) bool {
 		return changing && i.IsHealthy(ring.Reporting, r.Config().HeartbeatTimeout, now)
 	})
 }
-
-func alwaysCovered(Excluded) bool { return true }

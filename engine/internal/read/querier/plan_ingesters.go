@@ -9,47 +9,34 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/engine/internal/support/gap"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
-func (r *placed) planIngesters(
-	p *Plan, q *query.Request, excluded Excluded, now time.Time,
-) (covered func(Excluded) bool) {
+func (r *placed) planIngesters(p *Plan, q *query.Request, excluded Excluded, now time.Time) {
 	all := r.at.Ingesters
-	if len(all.Instances()) == 0 || r.local(p, peer.RoleIngester, all, q) {
-		return alwaysCovered
+	if len(all.Instances()) == 0 {
+		return
 	}
-	replica := Replica{Role: peer.RoleIngester, ReadsRecentBlocks: true, View: all.OwnersHash()}
-	replica.Placement = r.settings(peer.RoleIngester)
+	g := p.group(groupID{ring: ringapi.HeldByIngesters})
+	g.spread, g.isLocal = ringapi.SpreadIn(all), r.local(p, peer.RoleIngester, all, q)
+	replica := Replica{Role: peer.RoleIngester, ReadsRecentBlocks: true, View: all.OwnersHash(), group: g.groupID}
+	replica.Placement = r.settings(g)
 	if r.at.InPartitions { // live-stores count the recent blocks; ingesters may hold spans from before
 		replica.ReadsRecentBlocks, replica.RecentBlockTokens = countsSpans(q), []ring.TokenRange{}
 		replica.Former = true
 	}
-	if q.CountOnce() {
-		r.divideTokens(p, q, replica, excluded, now)
-		return alwaysCovered
-	}
-	all = all.Undrained()
-	needed, err := all.ReplicationSetForOperation(ring.Read, now)
-	if err != nil {
-		p.addUnreachable(r.needs(peer.RoleIngester),
-			gap.New(gap.Unreachable, "recent spans of ring ingester: %v; see: ringctl status", err))
-	}
-	healthy, err := all.AllHealthy(ring.Read, now)
-	if err != nil {
-		return alwaysCovered // none is healthy: reported above
-	}
-	for _, i := range healthy.Instances {
-		p.Replicas = append(p.Replicas, replica.at(i))
-	}
-	for _, i := range all.Instances() {
-		if !i.IsHealthy(ring.Read, all.Config().HeartbeatTimeout, now) {
-			p.absent = append(p.absent, i.ID)
+	members := all.Undrained().Instances()
+	for n := range members {
+		i := &members[n]
+		isHealthy := (g.isLocal && i.ID == r.ID) || i.IsHealthy(ring.Read, all.Config().HeartbeatTimeout, now)
+		g.addMember(i, isHealthy, !r.at.InPartitions && !g.isLocal)
+		if isHealthy && !g.isLocal && !q.CountOnce() {
+			p.Replicas = append(p.Replicas, replica.at(i))
 		}
 	}
-	if r.needs(peer.RoleIngester) {
-		p.Unhealthy = append(p.Unhealthy, p.absent...)
+	if q.CountOnce() && !g.isLocal {
+		r.divideTokens(p, replica, excluded, now)
 	}
-	return func(x Excluded) bool { return tolerates(needed, x) }
 }
 
 // local adds the spans of this process's replica if no other process is in the ring.
@@ -65,23 +52,8 @@ func (r *placed) local(p *Plan, role peer.Role, members *ring.Ring, q *query.Req
 	return ok
 }
 
-// tolerates reports whether a read of all tokens is complete without the excluded ingesters.
-func tolerates(needed ring.ReplicationSet, excluded Excluded) bool {
-	errs, zones := 0, map[string]bool{}
-	for _, i := range needed.Instances {
-		if _, ok := excluded[ReplicaKey{peer.RoleIngester, i.ID}]; ok {
-			errs++
-			zones[i.Zone] = true
-		}
-	}
-	if needed.ZoneAware {
-		return len(zones) <= needed.MaxUnavailableZones
-	}
-	return errs <= needed.MaxErrors
-}
-
 // divideTokens adds the ingesters to query for each token, with their shares of the tokens.
-func (r *placed) divideTokens(p *Plan, q *query.Request, template Replica, excluded Excluded, now time.Time) {
+func (r *placed) divideTokens(p *Plan, template Replica, excluded Excluded, now time.Time) {
 	owners := r.at.Shard
 	timeout := owners.Config().HeartbeatTimeout
 	shares := map[*ring.Instance]int{} // index in p.Replicas
@@ -126,7 +98,9 @@ func (r *placed) divideTokens(p *Plan, q *query.Request, template Replica, exclu
 	for _, n := range shares {
 		p.Replicas[n].share = p.Replicas[n].Tokens
 	}
-	p.addUnreachable(r.needs(peer.RoleIngester), lost.gaps(gap.Unreachable)...)
+	if template.Placement.Receives {
+		p.AddGaps(lost.gaps(gap.Unreachable)...)
+	}
 	p.AddGaps(unconfirmed.gaps(gap.Unconfirmed)...)
 }
 

@@ -2,76 +2,82 @@ package querier
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/node/peer"
 	"github.com/ringctl/ringctl/engine/internal/query"
+	"github.com/ringctl/ringctl/engine/internal/support/census"
 	"github.com/ringctl/ringctl/engine/internal/support/gap"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
-func (r *placed) planLiveStores(
-	p *Plan, q *query.Request, excluded Excluded, now time.Time,
-) (covered func(Excluded) bool) {
+func (r *placed) planLiveStores(p *Plan, q *query.Request, excluded Excluded, now time.Time) {
 	partitions, liveStores := r.at.Partitions, r.at.LiveStores
 	if r.local(p, peer.RoleLiveStore, liveStores, q) {
-		return alwaysCovered
+		for id, g := range p.groups {
+			if id.ring == ringapi.HeldByLiveStores {
+				r.addLocalOwner(g)
+			}
+		}
+		return
 	}
 	inUse, view := r.at.InPartitions, partitions.OwnersHash()
 	plan, err := partitions.Readers(liveStores, ring.Read, r.Lookback, now)
-	needed, empty := r.needs(peer.RoleLiveStore), len(partitions.Partitions()) == 0
-	if empty {
+	if len(partitions.Partitions()) == 0 {
 		err = ring.ErrEmptyRing
 	}
-	if err != nil && (inUse || !empty) {
-		p.addUnreachable(needed,
-			gap.New(gap.Unreachable, "recent spans of livestore-partitions: %v; see: ringctl partitions", err))
+	if err != nil && inUse {
+		p.AddGaps(gap.New(gap.Unreachable, "recent spans of livestore-partitions: %v; see: ringctl partitions", err))
 	}
-	if q.CountOnce() {
-		shares := map[int32][]ring.TokenRange{}
-		if inUse {
-			shares = dividePartitions(r.shard(partitions, q.Tenant), plan.Sets)
-		}
-		for _, set := range plan.Sets {
-			r.chooseOwner(p, q, set, excluded, shares[set.Partition], partitions, view)
-		}
-		return alwaysCovered
+	shares := map[int32][]ring.TokenRange{}
+	if inUse && q.CountOnce() {
+		shares = dividePartitions(r.shard(partitions, q.Tenant), plan.Sets)
 	}
-	asked := map[string]bool{}
 	for _, set := range plan.Sets {
-		absent := partitions.UnhealthyOwners(set.Partition, liveStores, ring.Read, now)
-		if needed {
-			p.Unhealthy = append(p.Unhealthy, absent...)
-		}
-		if need, have := r.ownersNeeded(partitions, set.Partition, now), len(set.Instances); have < need {
-			p.addUnreachable(needed, gap.New(gap.Unreachable,
-				"recent spans of partition %d: %d of its owners are healthy, %d are needed to have "+
-					"them all; unhealthy: %s; see: ringctl partitions",
-				set.Partition, have, need, strings.Join(absent, ", ")))
+		g := p.group(groupID{ringapi.HeldByLiveStores, set.Partition})
+		r.addOwners(g, set, now)
+		if q.CountOnce() {
+			r.chooseOwner(p, q, set, excluded, shares[set.Partition], partitions, view)
+			continue
 		}
 		for _, i := range set.Instances {
-			if !asked[i.ID] {
-				asked[i.ID] = true
-				p.Replicas = append(p.Replicas, Replica{Role: peer.RoleLiveStore, View: view,
-					Placement: r.settings(peer.RoleLiveStore), Former: !inUse}.at(i))
-			}
+			p.Replicas = append(p.Replicas, Replica{Role: peer.RoleLiveStore, View: view, Placement: r.settings(g),
+				Former: !inUse, group: g.groupID}.at(i))
 		}
 	}
-	return func(x Excluded) bool {
-		for _, set := range plan.Sets {
-			left := 0
-			for _, i := range set.Instances {
-				if _, ok := x[ReplicaKey{peer.RoleLiveStore, i.ID}]; !ok {
-					left++
-				}
-			}
-			if left < min(len(set.Instances), r.ownersNeeded(partitions, set.Partition, now)) {
-				return false
-			}
+}
+
+// addLocalOwner makes the only live-store, which runs in this process, the healthy member of its group.
+func (r *placed) addLocalOwner(g *group) {
+	g.isLocal = true
+	for _, i := range r.at.LiveStores.Instances() {
+		g.addMember(&i, i.ID == r.ID, false)
+	}
+}
+
+// addOwners adds the owners of a partition to its group. A majority of them acknowledges a push, and each of them
+// reads all records from Kafka.
+func (r *placed) addOwners(g *group, set partition.PartitionSet, now time.Time) {
+	owners := r.at.Partitions.OwnersOf(set.Partition)
+	part, _ := r.at.Partitions.Partition(set.Partition)
+	isOver := part.State == partition.Inactive && r.Lookback > 0 && part.StateTimestamp < now.Add(-r.Lookback).Unix()
+	g.spread.Copies = len(owners)
+	if r.at.Pushed {
+		g.spread.Copies = len(owners)/2 + 1
+	}
+	for _, owner := range owners {
+		id, _, _ := partition.OwnerInstance(owner)
+		i, ok := r.at.LiveStores.InstanceByID(id)
+		if !ok && slices.ContainsFunc(g.recorded, func(d census.Disk) bool { return d.Instance == id }) {
+			continue // it would count as a second disk
 		}
-		return true
+		if !ok {
+			i = &ring.Instance{ID: id, State: ring.Active}
+		}
+		isHealthy := slices.ContainsFunc(set.Instances, func(other *ring.Instance) bool { return other.ID == id })
+		g.addMember(i, isHealthy, r.at.InPartitions && !isOver)
 	}
 }
 
@@ -112,9 +118,10 @@ func (r *placed) chooseOwner(p *Plan, q *query.Request, set partition.PartitionS
 		return r.rank(i, peer.RoleLiveStore, excluded) | rankIf(declined(i), rankDeclined)
 	})
 	if to == nil {
-		p.addUnreachable(r.needs(peer.RoleLiveStore), gap.New(gap.Unreachable,
-			"recent spans of partition %d: no owner answers; see: ringctl partitions",
-			set.Partition))
+		if r.at.InPartitions { // otherwise the records say whether the partition is needed
+			p.AddGaps(gap.New(gap.Unreachable, "recent spans of partition %d: no owner answers; see: ringctl partitions",
+				set.Partition))
+		}
 		return
 	}
 	x, incomplete := excluded.lacking(ReplicaKey{peer.RoleLiveStore, to.ID})
@@ -125,7 +132,8 @@ func (r *placed) chooseOwner(p *Plan, q *query.Request, set partition.PartitionS
 	}
 	replica := Replica{Role: peer.RoleLiveStore, Confirm: !incomplete, View: view,
 		Tokens: share, ReadsRecentBlocks: share != nil, Former: !r.at.InPartitions}.at(to)
-	replica.Placement, replica.share = r.settings(peer.RoleLiveStore), share
+	replica.group = groupID{ringapi.HeldByLiveStores, set.Partition}
+	replica.Placement, replica.share = r.settings(p.group(replica.group)), share
 	replica.MayDecline = !incomplete && !declined(to)
 	if q.WholeTraces {
 		replica.ViewTime = partitions.LastChange()
@@ -172,13 +180,4 @@ func dividePartitions(partitions *partition.Ring, sets []partition.PartitionSet)
 	}
 	give(from, ^uint32(0))
 	return shares
-}
-
-// ownersNeeded returns how many owners of a partition have all its recent spans together: a majority acknowledges each span.
-func (r *placed) ownersNeeded(partitions *partition.Ring, id int32, now time.Time) int {
-	if p, ok := partitions.Partition(id); ok && p.State == partition.Inactive && r.Lookback > 0 && p.StateTimestamp < now.Add(-r.Lookback).Unix() {
-		return 0
-	}
-	n := len(partitions.OwnersOf(id))
-	return n - n/2
 }

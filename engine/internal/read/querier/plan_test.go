@@ -57,7 +57,8 @@ func TestEachTokenHasOneIngester(t *testing.T) {
 		}
 		rings := &placed{&Rings{Zone: "zone-1"}, Placement{Shard: r}}
 		var p Plan
-		rings.divideTokens(&p, &query.Request{}, Replica{Role: peer.RoleIngester, ReadsRecentBlocks: true}, excluded, now)
+		template := Replica{Role: peer.RoleIngester, ReadsRecentBlocks: true, Placement: &query.Placement{Receives: true}}
+		rings.divideTokens(&p, template, excluded, now)
 		tokens := []uint32{0, 1, ^uint32(0), ^uint32(0) - 1, rng.Uint32(), rng.Uint32(), rng.Uint32()}
 		for _, i := range r.Instances() {
 			for _, token := range i.Tokens {
@@ -177,34 +178,6 @@ func TestMovedPartitions(t *testing.T) {
 		d.Partitions[1] = partition.Partition{ID: 1, State: tt.state, StateTimestamp: now - tt.age, Tokens: []uint32{9}}
 		if got := lastMove(partition.New(d)); got != tt.want {
 			t.Errorf("%s: %d, want %d", tt.name, got, tt.want)
-		}
-	}
-}
-
-func TestToleratedFailures(t *testing.T) {
-	member := func(id, zone string) *ring.Instance { return &ring.Instance{ID: id, Zone: zone} }
-	all := []*ring.Instance{member("a1", "a"), member("a2", "a"), member("b1", "b"), member("c1", "c")}
-	for _, tt := range []struct {
-		name   string
-		set    ring.ReplicationSet
-		failed string
-		want   bool
-	}{
-		{"one of a quorum", ring.ReplicationSet{Instances: all, MaxErrors: 1}, "a1", true},
-		{"two of a quorum", ring.ReplicationSet{Instances: all, MaxErrors: 1}, "a1 a2", false},
-		{"a whole zone", ring.ReplicationSet{Instances: all, MaxUnavailableZones: 1, ZoneAware: true}, "a1 a2", true},
-		{"in two zones", ring.ReplicationSet{Instances: all, MaxUnavailableZones: 1, ZoneAware: true}, "a1 b1", false},
-		{"one that is not needed", ring.ReplicationSet{Instances: all[:2]}, "c1", true},
-		{"the only copy", ring.ReplicationSet{Instances: all[:1]}, "a1", false},
-	} {
-		failed := Excluded{}
-		for _, i := range all {
-			if len(tt.failed) >= 2 && (tt.failed[:2] == i.ID || tt.failed[len(tt.failed)-2:] == i.ID) {
-				failed[ReplicaKey{peer.RoleIngester, i.ID}] = Exclusion{}
-			}
-		}
-		if got := tolerates(tt.set, failed); got != tt.want {
-			t.Errorf("%s: %v, want %v", tt.name, got, tt.want)
 		}
 	}
 }

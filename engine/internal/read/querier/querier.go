@@ -43,6 +43,8 @@ type Config struct {
 	// MaxWait shortens the time in which a job waits for replicas that start, stop or copy; 0 does not. A job has a
 	// fixed list of blocks, so it must end before replicas drop a block that was uploaded after it began.
 	MaxWait time.Duration
+	// Ask returns when the planner knows every disk that has acknowledged a span before the call. It may be nil.
+	Ask func(ctx context.Context) error
 }
 
 // Querier runs jobs. Safe for concurrent use.
@@ -78,7 +80,7 @@ func (q *Querier) RunJob(ctx context.Context, job *query.Job) (*query.Response, 
 	var plan Plan
 	var last *Plan
 	if job.Recent {
-		plan = q.plan(&job.Request, nil)
+		plan = q.askAndPlan(ctx, &job.Request, nil)
 		wg.Go(func() { last = q.queryReplicas(ctx, plan, g) })
 	}
 	var late []string // only the responses of the replicas tell whether these must be read
@@ -93,10 +95,24 @@ func (q *Querier) RunJob(ctx context.Context, job *query.Job) (*query.Response, 
 		here = q.evaluateHere(ctx, &early, last)
 	}
 	g.addAll(here)
+	if job.FixedList && g.verdict.maxListAge > 0 {
+		g.miss([]gap.Gap{gap.New(gap.Unlisted, "the last blocks of replicas that have stopped; upgrade the query-frontend")})
+	}
 	rest := executor.NewQuery(&job.Request, q.blocks, nil)
 	rest.Open(ctx, without(late, g.own), dedup.UseAll)
 	q.evaluate(ctx, rest, g)
 	return g.response(ctx)
+}
+
+// askAndPlan learns the records of the disks, and then plans a request.
+func (q *Querier) askAndPlan(ctx context.Context, req *query.Request, excluded Excluded) Plan {
+	var err error
+	if q.cfg.Ask != nil {
+		err = q.cfg.Ask(ctx)
+	}
+	plan := q.plan(req, excluded)
+	plan.doubt = err
+	return plan
 }
 
 // evaluateHere evaluates the part of a job that a plan leaves to the querier.
@@ -184,14 +200,15 @@ func (q *Querier) evaluate(ctx context.Context, local *executor.Query, g *merger
 
 // merger merges responses as they arrive. Safe for concurrent use.
 type merger struct {
-	ctx  context.Context
-	q    *query.Request
-	mu   sync.Mutex
-	sum  *query.Response
-	gaps []gap.Gap
-	errs []error
-	own  []string      // the blocks that replicas have evaluated
-	late []query.Times // that the querier has found itself
+	ctx     context.Context
+	q       *query.Request
+	mu      sync.Mutex
+	sum     *query.Response
+	gaps    []gap.Gap
+	errs    []error
+	own     []string      // the blocks that replicas have evaluated
+	late    []query.Times // that the querier has found itself
+	verdict verdict       // about the responses of the replicas
 }
 
 // add merges a response.
@@ -243,6 +260,8 @@ func (g *merger) response(ctx context.Context) (*query.Response, error) {
 		}
 		g.sum = g.q.EmptyResponse()
 	}
+	g.verdict.add(verdict{maxListAge: g.sum.MaxListAge})
+	g.sum.MaxListAge, g.sum.Heard = g.verdict.maxListAge, nil
 	g.sum.AddGaps(g.gaps...)
 	g.sum.Late = query.MergeTimes(g.sum.Late, g.late)
 	return g.sum, nil

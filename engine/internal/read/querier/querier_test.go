@@ -172,7 +172,7 @@ func TestOwnBlocksOfReplicas(t *testing.T) {
 		"replicas do not know yet": {nil, nil, 2},
 	} {
 		var fetched atomic.Int32
-		plan := Plan{Replicas: []Replica{replicaOf("k1"), replicaOf("k2")}, Covered: alwaysCovered}
+		plan := withCopies(2, "k1", "k2")
 		c := &cluster{own: tt.own, errs: tt.errs, plan: always(plan), open: func() { fetched.Add(1) }}
 		c.sources = map[string]columnar.Source{"k1": spans(t, 1), "k2": spans(t, 2), "b1": spans(t, 3), "b2": spans(t, 7)}
 		job := &query.Job{Request: searchRequest(), Recent: true, Blocks: []string{"b1", "b2"}}
@@ -193,9 +193,7 @@ func TestLocalSpansAndBlocksAreOneEvaluation(t *testing.T) {
 }
 
 func TestFailures(t *testing.T) {
-	needs := func(id string) func(Excluded) bool {
-		return func(x Excluded) bool { _, gone := x[ReplicaKey{ID: id}]; return !gone }
-	}
+	either, both := withCopies(2, "k1", "k2"), withCopies(1, "k1", "k2")
 	two := []Replica{replicaOf("k1"), replicaOf("k2")}
 	for _, tt := range []struct {
 		name    string
@@ -205,16 +203,15 @@ func TestFailures(t *testing.T) {
 		missing string // in the response
 		code    codes.Code
 	}{
-		{"another replica has the spans", Plan{Replicas: two, Covered: needs("k1")}, map[string]error{"k2": errDown}, nil, "", codes.OK},
-		{"no other replica has them", Plan{Replicas: two, Covered: needs("k2")}, map[string]error{"k2": errDown}, nil, "recent spans of k2: connection refused", codes.OK},
-		{"older release", Plan{Replicas: two, Covered: needs("k1")}, map[string]error{"k2": errOldRelease}, nil, "", codes.OK},
-		{"older release, no other replica", Plan{Replicas: two, Covered: needs("k2")}, map[string]error{"k2": errOldRelease}, nil, "recent spans of k2: the request needs protocol version 2", codes.OK},
-		{"coverage unknown", Plan{Replicas: two}, map[string]error{"k2": errDown}, nil, "recent spans of k2", codes.OK},
+		{"another replica has the spans", either, map[string]error{"k2": errDown}, nil, "", codes.OK},
+		{"no other replica has them", both, map[string]error{"k2": errDown}, nil, "recent spans of k2: connection refused", codes.OK},
+		{"older release", either, map[string]error{"k2": errOldRelease}, nil, "", codes.OK},
+		{"older release, no other replica", both, map[string]error{"k2": errOldRelease}, nil, "recent spans of k2: the request needs protocol version 2", codes.OK},
 		{"missing in the plan", Plan{Replicas: two, Missing: []gap.Gap{{Text: "partition 7"}}}, nil, nil, "partition 7",
 			codes.OK},
 		{"block gone", Plan{Replicas: two}, nil, []string{"b9"}, "block b9: no such block", codes.OK},
-		{"all fail", Plan{Replicas: two}, map[string]error{"k1": errDown, "k2": errDown}, nil, "", codes.Unavailable},
-		{"invalid request", Plan{Replicas: two, Covered: needs("k1")}, map[string]error{"k2": status.Error(codes.InvalidArgument, "no")}, nil, "", codes.InvalidArgument},
+		{"all fail", either, map[string]error{"k1": errDown, "k2": errDown}, nil, "", codes.Unavailable},
+		{"invalid request", either, map[string]error{"k2": status.Error(codes.InvalidArgument, "no")}, nil, "", codes.InvalidArgument},
 		{"over a limit", Plan{Replicas: two}, map[string]error{"k2": status.Error(codes.ResourceExhausted, "too much")}, nil, "", codes.ResourceExhausted},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
@@ -399,7 +396,7 @@ func TestCancellation(t *testing.T) {
 
 func TestSlowReplicaIsLeftOut(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := &cluster{plan: always(Plan{Replicas: []Replica{replicaOf("k1")}}), hang: make(chan struct{}), sources: map[string]columnar.Source{"b1": spans(t, 5)}}
+		c := &cluster{plan: always(withCopies(1, "k1")), hang: make(chan struct{}), sources: map[string]columnar.Source{"b1": spans(t, 5)}}
 		a, err := c.querier().RunJob(t.Context(), &query.Job{Request: searchRequest(), Recent: true, Blocks: []string{"b1"}})
 		if err != nil || matched(t, a) != 5 ||
 			!strings.Contains(strings.Join(gap.Texts(a.Missing), ""), "recent spans of k1") {
@@ -431,14 +428,15 @@ func TestGapNamesUnhealthyReplicas(t *testing.T) {
 		rings := &Rings{
 			Place: func(string) Placement {
 				return Placement{Ingesters: ingesters, Shard: ingesters, LiveStores: liveStores, Partitions: partitions,
-					InPartitions: inPartitions}
+					InPartitions: inPartitions, Pushed: true}
 			},
 			Now:     func() time.Time { return now },
 			Sources: func(peer.Role, *query.Request) ([]columnar.Source, bool) { return nil, false },
 		}
 		for want, errs := range map[string]map[string]error{
 			"": nil,
-			"recent spans of k3: connection refused; recent spans of unhealthy replicas: k2; see: ringctl status": {
+			"recent spans of replicas that are unhealthy or do not respond: k2, k3; see: ringctl status; " +
+				"recent spans of k3: connection refused": {
 				"k3": errDown,
 			},
 		} {

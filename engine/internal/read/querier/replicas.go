@@ -7,7 +7,6 @@ import (
 	"maps"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"time"
 
 	"google.golang.org/grpc/codes"
@@ -48,7 +47,7 @@ var changePauses = backoff.Policy{First: 100 * time.Millisecond, Max: 800 * time
 // the responses, or nil if the first round has sufficed.
 func (q *Querier) queryReplicas(ctx context.Context, plan Plan, g *merger) (last *Plan) {
 	excluded, pauses, began := Excluded{}, 0, time.Now()
-	slow := q.laggards.slow(began)
+	slow, doubt := q.laggards.slow(began), plan.doubt
 	for ; ; last = &plan {
 		mayAbandon := time.Since(began) < min(changeWait, cmp.Or(q.cfg.MaxWait, changeWait))/2
 		r := q.round(ctx, plan, excluded, slow, g.q, mayAbandon)
@@ -57,11 +56,9 @@ func (q *Querier) queryReplicas(ctx context.Context, plan Plan, g *merger) (last
 		waited := time.Since(began)
 		patient := goesOn && waited < cmp.Or(q.cfg.MaxWait, copyWait)
 		mayWait := patient && waited < changeWait
-		gaps := slices.Concat(plan.Missing, r.thinGaps(), r.soleHolderGaps())
-		covered := plan.Covered != nil && plan.Covered(r.excluded)
-		if r.formerHolds {
-			gaps = slices.Concat(gaps, plan.IfHeld)
-			covered = covered && (plan.coveredIfHeld == nil || plan.coveredIfHeld(r.excluded))
+		gaps := slices.Concat(plan.Missing, r.verdict.gaps())
+		if len(gaps) == 0 && doubt != nil {
+			gaps = []gap.Gap{gap.FromError(gap.Unlisted, "", doubt)}
 		}
 		switch {
 		case goesOn && r.otherView && mayAbandon: // the round has no results
@@ -69,10 +66,7 @@ func (q *Querier) queryReplicas(ctx context.Context, plan Plan, g *merger) (last
 			excluded.add(r.excluded)
 			plan = q.plan(g.q, excluded)
 			continue
-		case goesOn && r.sparedSlow && (len(gaps) > 0 || !covered): // the responses show that they are needed
-			slow = nil
-			continue
-		case goesOn && slow != nil && len(gaps) > 0 && hasCause(excluded, errSuspect): // likewise for a count
+		case goesOn && slow != nil && len(gaps) > 0 && hasCause(excluded, errSuspect): // the count needs them after all
 			slow = nil
 			maps.DeleteFunc(excluded, func(_ ReplicaKey, x Exclusion) bool { return errors.Is(x.Err, errSuspect) })
 			plan = q.plan(g.q, excluded)
@@ -81,11 +75,11 @@ func (q *Querier) queryReplicas(ctx context.Context, plan Plan, g *merger) (last
 		case goesOn && g.q.CountOnce() && excluded.add(r.excluded):
 			plan = q.plan(g.q, excluded)
 			continue
-		case mayWait && plan.Settling && (len(gaps) > 0 || !covered),
+		case mayWait && plan.Settling && len(gaps) > 0,
 			patient && onlyUnconfirmed(gaps) && mayAwaitCopies(ctx, excluded, waited):
 			excluded = Excluded{}
 		default:
-			r.finish(g, gaps, covered, plan.Unhealthy)
+			r.finish(g, gaps)
 			if len(plan.Replicas) == 0 || len(gaps) > 0 {
 				for _, x := range excluded { // the request fails if nothing else answers it, or if they were busy
 					g.miss(nil, x.Err)
@@ -96,7 +90,8 @@ func (q *Querier) queryReplicas(ctx context.Context, plan Plan, g *merger) (last
 		// Each round evaluates the query again, which takes time from the copying. The next one notices the end of ctx.
 		_ = clock.Sleep(ctx, max(changePauses.Delay(pauses), waited/6))
 		pauses++
-		plan = q.plan(g.q, excluded)
+		plan = q.askAndPlan(ctx, g.q, excluded)
+		doubt = plan.doubt
 	}
 }
 
@@ -111,38 +106,29 @@ func onlyUnconfirmed(gaps []gap.Gap) bool {
 	return len(gaps) > 0 && !slices.ContainsFunc(gaps, func(g gap.Gap) bool { return g.Code != gap.Unconfirmed })
 }
 
-// finish adds the results of the last round to g. covered says that they are complete without the excluded replicas.
-func (r *round) finish(g *merger, gaps []gap.Gap, covered bool, unhealthy []string) {
+// finish adds the results of the last round to g.
+func (r *round) finish(g *merger, gaps []gap.Gap) {
 	g.addAll(&r.merger)
 	g.miss(gaps)
-	if r.refused != nil || !covered {
+	if r.refused != nil || len(r.verdict.needed) > 0 {
 		for _, key := range slices.SortedFunc(maps.Keys(r.excluded), ReplicaKey.compare) {
 			g.fail(gap.Unreachable, "recent spans of "+key.ID, r.excluded[key].Err)
 		}
-	}
-	if !covered && len(r.excluded) > 0 && len(unhealthy) > 0 {
-		g.miss([]gap.Gap{gap.New(gap.Unreachable, "recent spans of unhealthy replicas: %s; see: ringctl status",
-			strings.Join(unhealthy, ", "))})
 	}
 }
 
 // round collects the responses of the replicas of one plan.
 type round struct {
 	merger
-	querier     *Querier
-	plan        Plan
-	earlier     Excluded // by the rounds before
-	excluded    Excluded
-	otherView   bool  // a replica knows another ring
-	mayAbandon  bool  // end the round as soon as otherView is set, because another round will follow
-	formerHolds bool  // see [Plan.IfHeld]
-	refused     error // the request is wrong or over a limit
-	// fewestCopies is the lowest [query.Response.FewestCopies] other than 0.
-	fewestCopies int
-	soleHolders  map[ReplicaKey]bool // see [query.Response.SoleHolders]
-	slow         Excluded            // need not be waited for; nil if the round waits for all, also for suspects
-	suspects     map[ReplicaKey]bool // seem to hang, see [peer.OnSuspicion]
-	sparedSlow   bool                // a call to one of them was cancelled
+	querier    *Querier
+	plan       Plan
+	earlier    Excluded // by the rounds before
+	excluded   Excluded
+	otherView  bool                // a replica knows another ring
+	mayAbandon bool                // end the round as soon as otherView is set, because another round will follow
+	refused    error               // the request is wrong or over a limit
+	slow       Excluded            // need not be waited for; nil if the round waits for all, also for suspects
+	suspects   map[ReplicaKey]bool // seem to hang, see [peer.OnSuspicion]
 	// endedByDecline says that the other calls were cancelled, so the round has no results.
 	endedByDecline bool
 }
@@ -151,26 +137,22 @@ func (q *Querier) round(
 	ctx context.Context, plan Plan, earlier, slow Excluded, req *query.Request, mayAbandon bool,
 ) *round {
 	r := &round{merger: merger{ctx: ctx, q: req}, querier: q, plan: plan, earlier: earlier, excluded: Excluded{}}
-	r.slow, r.soleHolders, r.suspects = slow, map[ReplicaKey]bool{}, map[ReplicaKey]bool{}
+	r.slow, r.suspects = slow, map[ReplicaKey]bool{}
 	r.mayAbandon = mayAbandon
 	ctx = peer.WithTicket(ctx, rand.Uint64())
 	responses := r.queryAll(ctx, plan.Replicas, func(int) bool { return true })
-	if !r.endedByDecline {
-		r.recheckFormerPath(ctx, responses)
-	}
 	if r.endedByDecline {
 		return r
 	}
+	if req.CountOnce() {
+		r.judgeCount(responses)
+	}
 	r.joinSplitTraces(ctx, r.splitByPath(ctx, plan.Replicas, responses), responses)
-	for i, response := range responses {
+	if !req.CountOnce() {
+		r.verdict = plan.judgeWithout(r.excluded)
+	}
+	for _, response := range responses {
 		if response != nil {
-			r.formerHolds = r.formerHolds || (plan.Replicas[i].Former && response.Holds)
-			if n := response.FewestCopies; n > 0 {
-				r.fewestCopies = min(n, cmp.Or(r.fewestCopies, n))
-			}
-			for _, id := range response.SoleHolders {
-				r.soleHolders[ReplicaKey{plan.Replicas[i].Role, id}] = true
-			}
 			r.own, response.OwnBlocks = append(r.own, response.OwnBlocks...), nil
 			r.add(response)
 		}
@@ -265,6 +247,7 @@ func (g *merger) addAll(other *merger) {
 	defer g.mu.Unlock()
 	g.gaps, g.errs = append(g.gaps, other.gaps...), append(g.errs, other.errs...)
 	g.own, g.late = append(g.own, other.own...), query.MergeTimes(g.late, other.late)
+	g.verdict.add(other.verdict)
 }
 
 // queryReplica queries one replica for its part of a request.

@@ -57,34 +57,6 @@ func (r *round) joinSplitTraces(ctx context.Context, replicas []Replica, respons
 	}
 }
 
-// recheckFormerPath updates the responses if they show a change of the write path that this querier has not seen, for
-// example because it has restarted since. The replicas of the former path without spans of the tenant have checked
-// nothing, although they may have missed spans. So they are asked again.
-func (r *round) recheckFormerPath(ctx context.Context, responses []*query.Response) {
-	unchecked, holds := map[int]bool{}, false
-	for i, to := range r.plan.Replicas {
-		switch {
-		case !to.Former || responses[i] == nil:
-		case responses[i].Holds:
-			holds = true
-		case to.Placement != nil && !to.Placement.Receives:
-			unchecked[i] = true
-		}
-	}
-	if !holds || len(unchecked) == 0 {
-		return
-	}
-	replicas := slices.Clone(r.plan.Replicas)
-	for i := range unchecked {
-		replicas[i].Placement = new(*replicas[i].Placement)
-		replicas[i].Placement.Receives = true
-	}
-	checked := r.queryAll(ctx, replicas, func(i int) bool { return unchecked[i] })
-	for i := range unchecked {
-		responses[i] = checked[i]
-	}
-}
-
 // splitByPath prepares the join of traces that have spans on both write paths, as after a tenant has moved. It returns
 // the replicas for joinSplitTraces, and updates their responses.
 //

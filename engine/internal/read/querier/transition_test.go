@@ -27,7 +27,7 @@ func TestGapThatClosesWhileReplicasStart(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			began := time.Now()
 			nodes := &cluster{sources: map[string]columnar.Source{"a": spans(t, 5)}, plan: func(Excluded) Plan {
-				p := Plan{Replicas: []Replica{replicaOf("a")}, Settling: c.inTransition, Covered: alwaysCovered}
+				p := Plan{Replicas: []Replica{replicaOf("a")}, Settling: c.inTransition}
 				if time.Since(began) < c.lasts {
 					p.AddGaps(gap.New(gap.Unreachable, "partition 1"))
 				}
@@ -75,7 +75,7 @@ func TestQueryWaitsForTheOnlyOwnerWhileItCopies(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			nodes := &cluster{sources: map[string]columnar.Source{"a": spans(t, 5)}, plan: func(x Excluded) Plan {
-				p := Plan{Replicas: []Replica{replicaOf("a")}, Covered: alwaysCovered}
+				p := Plan{Replicas: []Replica{replicaOf("a")}}
 				p.Replicas[0].Confirm = len(x) == 0
 				if len(x) > 0 {
 					p.AddGaps(gap.New(gap.Unconfirmed, "a may lack some"))
@@ -94,94 +94,6 @@ func TestQueryWaitsForTheOnlyOwnerWhileItCopies(t *testing.T) {
 				t.Errorf("%s: got %+v and %v after %v, want %d gaps within %v", name, got, err, time.Since(began), c.gaps, c.within)
 			}
 		})
-	}
-}
-
-// holding is a cluster whose replicas say whether they have spans of the tenant.
-type holding struct {
-	*cluster
-	holds bool
-}
-
-func (h holding) Query(ctx context.Context, addr string, role peer.Role, q *query.Request) (*query.Response, error) {
-	response, err := h.cluster.Query(ctx, addr, role, q)
-	response.Holds = h.holds
-	return response, err
-}
-
-func TestUnusedWritePathLeavesAGapOnlyIfItHasSpans(t *testing.T) {
-	for _, holds := range []bool{false, true} {
-		former := replicaOf("a")
-		former.Former = true
-		nodes := &cluster{sources: map[string]columnar.Source{"a": spans(t, 5)}, plan: always(Plan{
-			Replicas: []Replica{former}, IfHeld: []gap.Gap{gap.New(gap.Unreachable, "partition 1")}})}
-		q := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: time.Minute}, nodes, querytest.Blocks(nodes.Open),
-			holding{nodes, holds})
-		got, err := q.RunJob(t.Context(), &query.Job{Request: searchRequest(), Recent: true})
-		if err != nil || (len(got.Missing) > 0) != holds {
-			t.Errorf("got %+v and %v, want a gap: %v", got, err, holds)
-		}
-	}
-}
-
-// repairing is a cluster in which b lacks all its spans until a request makes it check. With holder, a has spans too.
-type repairing struct {
-	*cluster
-	holder bool
-}
-
-func (c repairing) Query(ctx context.Context, addr string, role peer.Role, q *query.Request) (*query.Response, error) {
-	if (addr == "a" && !c.holder) || (addr == "b" && !q.Placement.Receives) {
-		return q.EmptyResponse(), nil
-	}
-	return holding{c.cluster, true}.Query(ctx, addr, role, q)
-}
-
-func TestOneHolderMakesTheWholeFormerPathCheck(t *testing.T) {
-	for holder, want := range map[bool]int{false: 0, true: 5} {
-		var plan Plan
-		for _, id := range []string{"a", "b"} {
-			former := replicaOf(id)
-			former.Former, former.Placement = true, &query.Placement{}
-			plan.Replicas = append(plan.Replicas, former)
-		}
-		nodes := &cluster{sources: map[string]columnar.Source{"a": spans(t, 2), "b": spans(t, 5)}, plan: always(plan)}
-		q := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: time.Minute}, nodes, querytest.Blocks(nodes.Open),
-			repairing{nodes, holder})
-		got, err := q.RunJob(t.Context(), &query.Job{Request: searchRequest(), Recent: true})
-		if err != nil {
-			t.Fatal(err)
-		}
-		found := 0
-		if len(got.Search.Traces) > 0 {
-			found = matched(t, got)
-		}
-		if found != want {
-			t.Errorf("a has spans: %t; got %d spans, want %d", holder, found, want)
-		}
-	}
-}
-
-func TestReplicasOfARecentPathMustCheck(t *testing.T) {
-	for name, c := range map[string]struct {
-		at                    Placement
-		ingesters, liveStores bool
-	}{
-		"replicated":                  {Placement{}, true, false},
-		"partitions":                  {Placement{InPartitions: true, Pushed: true}, false, true},
-		"Kafka":                       {Placement{InPartitions: true}, false, false},
-		"replicated, then Kafka":      {Placement{InPartitions: true, PathChanged: true}, true, false},
-		"Kafka, then replicated":      {Placement{PathChanged: true}, true, false},
-		"partitions, then Kafka":      {Placement{InPartitions: true, WasPushed: true}, false, true},
-		"partitions, then replicated": {Placement{PathChanged: true, WasPushed: true}, true, true},
-	} {
-		c.at.Ingesters = ring.New(ring.NewDesc(), ring.Config{ReplicationFactor: 3})
-		p := placed{&Rings{}, c.at}
-		ingesters, liveStores := p.settings(peer.RoleIngester).Receives, p.settings(peer.RoleLiveStore).Receives
-		if ingesters != c.ingesters || liveStores != c.liveStores {
-			t.Errorf("%s: got %t for ingesters and %t for live-stores, want %t and %t", name, ingesters, liveStores,
-				c.ingesters, c.liveStores)
-		}
 	}
 }
 

@@ -9,13 +9,12 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/support/checksum"
-	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 	"github.com/ringctl/ringctl/internal/support/durable"
 )
 
 // savedRecords is the content of [Config].File. It matters if all processes stop while the bucket is down.
 type savedRecords struct {
-	Records []ringapi.Holder `json:"records"`
+	Records []entry `json:"records"`
 }
 
 func (r *Register) loadFile() {
@@ -33,7 +32,7 @@ func (r *Register) loadFile() {
 	for i := range saved.Records {
 		h := &saved.Records[i]
 		// The bucket may have removed the closing record of an older one.
-		if objectName.MatchString(objectOf(h).name()) && time.Since(time.UnixMilli(h.Version)) < keepClosed {
+		if objectName.MatchString(objectOf(&h.Holder).name()) && time.Since(time.UnixMilli(h.Version)) < keepClosed {
 			r.learn(h)
 		}
 	}
@@ -50,7 +49,7 @@ func (r *Register) saveFile() {
 	unsaved := r.unsaved
 	for _, rec := range r.records {
 		if unsaved && (mayHold(&rec.Holder) || !rec.isStored()) {
-			saved.Records = append(saved.Records, rec.Holder)
+			saved.Records = append(saved.Records, rec.entry)
 		}
 	}
 	r.unsaved = false

@@ -25,8 +25,8 @@ var states = []ringapi.HolderState{
 	ringapi.HolderEmpty,
 }
 
-// object is one version of a record in the bucket. Buckets have no conditional write, so an object is never replaced.
-// Each change has a new name, the greatest name of a disk wins, and any process may write any of them again.
+// object is one version of a record in the bucket. Each change has a new name, and the greatest name of a disk wins.
+// So any process may write any of them at any time, also to a store that has no conditional write.
 type object struct {
 	disk     string
 	version  int64
@@ -73,13 +73,14 @@ const maxObjectSize = 16 << 10
 
 // read returns the record in an object. A damaged object stands for a disk that may have the only copy of any
 // span until then.
-func read(ctx context.Context, b bucket.Bucket, o object) (h ringapi.Holder, _ error) {
+func read(ctx context.Context, b bucket.Bucket, o object) (h entry, _ error) {
 	text, err := bucket.ReadAll(ctx, b, o.name(), maxObjectSize)
 	if err != nil {
 		return h, err
 	}
-	if checksum.CheckJSON(text) != nil || json.Unmarshal(text, &h) != nil || objectOf(&h).name() != o.name() {
-		h = ringapi.Holder{
+	if checksum.CheckJSON(text) != nil || json.Unmarshal(text, &h) != nil || objectOf(&h.Holder).name() != o.name() {
+		h = entry{}
+		h.Holder = ringapi.Holder{
 			Disk: o.disk, Version: o.version, State: states[o.state], Ring: ringapi.HeldByIngesters, Instance: "disk-" + o.disk,
 			From: time.Unix(0, 0).UTC(), To: o.modified.Add(2 * ringapi.HolderStep).UTC(), Copies: 1,
 		}
@@ -87,13 +88,13 @@ func read(ctx context.Context, b bucket.Bucket, o object) (h ringapi.Holder, _ e
 	return h, nil
 }
 
-func write(ctx context.Context, b bucket.Bucket, h *ringapi.Holder) error {
+func write(ctx context.Context, b bucket.Bucket, h *entry) error {
 	text, err := json.Marshal(h)
 	if err != nil {
 		return err
 	}
 	text = checksum.AddToJSON(text)
-	return b.Put(ctx, objectOf(h).name(), bytes.NewReader(text), int64(len(text)))
+	return b.Put(ctx, objectOf(&h.Holder).name(), bytes.NewReader(text), int64(len(text)))
 }
 
 // maxAddresses bounds the records that a new node reads before it joins.

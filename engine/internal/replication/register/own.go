@@ -3,41 +3,45 @@ package register
 import (
 	"cmp"
 	"context"
-	"crypto/rand"
-	"encoding/hex"
-	"errors"
-	"fmt"
-	"os"
-	"regexp"
-	"strings"
+	"slices"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/replication/replica"
-	"github.com/ringctl/ringctl/engine/internal/storage/recent"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
-	"github.com/ringctl/ringctl/internal/support/durable"
 )
 
 // Replica is the replica whose disk an [Own] describes.
 type Replica interface {
 	Redundancy() replica.Redundancy
 	NoteDisk(mark uint64)
-	NoteAbsent(id, zone string)
 	CopyAbsentShares()
-	CaughtUp() error
-	OthersAreComplete(ctx context.Context) bool
+	AllAreComplete(ctx context.Context, since time.Time) bool
+}
+
+// Store has the spans of a replica. *recent.Store is one.
+type Store interface {
+	Held(visible time.Duration) (from, to time.Time)
 }
 
 // OwnConfig configures an [Own].
 type OwnConfig struct {
 	// Holder has the fields that never change: Ring, Instance, Zone, Partition and Gossip.
 	Holder ringapi.Holder
-	// File keeps the ID of the disk. It must be lost together with the spans.
-	File    string
+	Addr   string // at which other processes call this one
+	// Dir keeps the identity of the disk. It must be lost together with the spans.
+	Dir     string
 	Replica Replica
 	// Pushed has the spans that distributors send. FromKafka has those that the replica reads, and may be nil.
-	Pushed, FromKafka *recent.Store
+	Pushed, FromKafka Store
+	// Damaged says that Pushed has found damaged files at this start.
+	Damaged bool
+	// UploadsAtEnd says that the replica uploads its spans when it stops.
+	UploadsAtEnd bool
+	// LongestExport is the time after which a distributor has given up an export.
+	LongestExport time.Duration
+	// Expects reports whether distributors may send spans to this replica.
+	Expects func() bool
 	// Done reports whether queries find all spans in the bucket, because a drain has finished.
 	Done func() bool
 	// Publish replaces the marks in the ring entry of the replica. It must not block.
@@ -46,27 +50,157 @@ type OwnConfig struct {
 
 // Own keeps the record of a disk of this process. The mutex of its [Register] guards its fields.
 type Own struct {
-	r       *Register
-	cfg     OwnConfig
-	isNew   bool            // the disk had no ID
-	record  ringapi.Holder  // the last one that this process has made
-	arrived extent          // of the pushes since the last update began
-	proof   uint64          // see proofOf
-	noted   map[string]bool // the absent disks of which the replica knows
-	// awaitedUntil ends the wait of pushes for the last record that a push has caused.
-	awaitedUntil time.Time
-	stored       extent // of the pushes that need not wait, because an earlier record in the bucket covers them
-	reunions     int    // of the register, at the last change
-	lastCopies   int    // see [Own.Stopping]
-	caughtUpAt   time.Time
-	isReady      bool
+	r    *Register
+	cfg  OwnConfig
+	wake chan struct{}
+
+	id identity
+	// hadSpans says that the disk has come with spans that are not in the bucket.
+	hadSpans bool
+	isCopy   bool // another process remembers a count that this disk has never had
+	// record is the last record that this process has made. Its state is "" until the identity is checked.
+	record ringapi.Holder
+	// fenced is at least as weak as each record that a query may take for the latest one. Its Copies are 0 unless every
+	// query knows that the disk is open.
+	fenced    ringapi.Spread
+	wasFenced bool // under this ID
+
+	spread   ringapi.Spread // of the ring, at the last update
+	weakAt   time.Time      // when a span with a weaker spread may last have arrived
+	arrivals int            // counts pushes and copies
+	counted  int            // the arrivals that id.count covers
+	turn     int            // of the witnesses that hear the count next
+	idle     int            // updates since the last arrival
+	isReady  bool
+}
+
+// Keep starts the record of a replica's disk. Call [Own.Run] before the replica runs, and end it after the replica has
+// ended.
+func (r *Register) Keep(cfg OwnConfig) *Own {
+	o := &Own{r: r, cfg: cfg, wake: make(chan struct{}, 1), id: loadIdentity(cfg.Dir)}
+	o.hadSpans = !heldBy(cfg.Pushed, 0).isEmpty()
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	// A damaged disk is like a copy. But if the spans had no other copy, the replica marks results by itself.
+	if last := r.records[o.id.disk]; o.id.disk == "" || (cfg.Damaged && (last == nil || last.Copies > 1)) {
+		o.renew()
+	}
+	r.owners[o.id.disk] = o
+	known := cmp.Or(r.records[o.id.disk], &record{entry: entry{Holder: ringapi.Holder{Disk: o.id.disk}}})
+	r.learnCount(o.id.disk, known.count)
+	cfg.Replica.NoteDisk(replica.UncheckedDisk)
+	cfg.Publish(ringapi.HolderMarks(&known.Holder))
+	return o
+}
+
+// renew gives the disk a new ID. The caller holds mu.
+func (o *Own) renew() {
+	delete(o.r.owners, o.id.disk)
+	var err error
+	if o.id, err = o.id.renewed(); err != nil {
+		o.r.log.Warn("cannot store the ID of the disk, so the next start will look like a new disk", "err", err)
+	}
+	o.r.owners[o.id.disk], o.isCopy, o.wasFenced, o.fenced = o, false, false, ringapi.Spread{}
+}
+
+// Run keeps the record up to date until ctx ends. It then writes the last record.
+func (o *Own) Run(ctx context.Context) error {
+	for o.cfg.Replica.Redundancy().Copies == 0 && ctx.Err() == nil { // it is not in its ring yet
+		o.pause(ctx, lookPeriod/20)
+	}
+	o.checkIdentity(ctx)
+	for ctx.Err() == nil {
+		o.update()
+		o.fence(ctx)
+		if o.pause(ctx, lookPeriod) {
+			o.spreadCount(ctx)
+			o.settle(ctx)
+		}
+	}
+	o.end(context.WithoutCancel(ctx))
+	return nil
+}
+
+// pause reports whether the whole time has passed. A push that waits ends it early.
+func (o *Own) pause(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-ctx.Done():
+	case <-o.wake:
+	case <-time.After(d):
+		return true
+	}
+	return false
+}
+
+// witnesses returns the witnesses of the replica's ring.
+func (o *Own) witnesses() []witness {
+	v := o.r.cfg.View()
+	o.r.mu.Lock()
+	defer o.r.mu.Unlock()
+	all := slices.DeleteFunc(o.r.witnesses(v), func(w witness) bool { return w.ring != o.cfg.Holder.Ring })
+	slices.SortFunc(all, func(a, b witness) int { return cmp.Compare(a.disk, b.disk) })
+	return all
+}
+
+// checkIdentity hears what the bucket and the witnesses remember of this disk, before it answers under its ID.
+func (o *Own) checkIdentity(ctx context.Context) {
+	limited, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	_ = o.r.read(limited) // the register goes on trying, and a later count renews the ID too
+	o.r.pollAll(ctx, o.witnesses(), nil)
+}
+
+// idleTurns is the number of updates between two exchanges of a replica that gets no spans.
+const idleTurns = 10
+
+// spreadCount raises the count if spans have arrived, and tells it to the next two witnesses, also at the following
+// updates. Their responses show too if others have closed the record while they could not reach this disk.
+func (o *Own) spreadCount(ctx context.Context) {
+	r := o.r
+	r.mu.Lock()
+	id, arrivals := o.id, o.arrivals
+	r.mu.Unlock()
+	o.idle++
+	if arrivals != o.counted {
+		if next, err := id.storeNextCount(); err == nil { // a full disk is reported by the store
+			r.mu.Lock()
+			o.id.first, o.id.count, o.counted = cmp.Or(id.first, next), next, arrivals
+			r.mu.Unlock()
+		}
+		o.idle = 0
+	}
+	if o.idle > 2 && o.idle%idleTurns != 0 {
+		return
+	}
+	others := slices.DeleteFunc(o.witnesses(), func(w witness) bool { return w.disk == id.disk })
+	o.turn += 2
+	if len(others) > 2 {
+		others = []witness{others[o.turn%len(others)], others[(o.turn+1)%len(others)]}
+	}
+	r.poll(ctx, others, nil, func(responses) bool { return true })
+}
+
+// NoteArrival must be called after a push or a copy is stored.
+func (o *Own) NoteArrival() {
+	o.r.mu.Lock()
+	defer o.r.mu.Unlock()
+	o.arrivals++
 }
 
 // extent is a range of timestamps. The zero value is empty.
 type extent struct{ from, to time.Time }
 
+func heldBy(s Store, visible time.Duration) (e extent) {
+	if s != nil {
+		e.from, e.to = s.Held(visible)
+	}
+	return e
+}
+
+func (e extent) isEmpty() bool { return e.to.IsZero() }
+
 func (e extent) union(o extent) extent {
-	if e.to.IsZero() || (!o.to.IsZero() && o.from.Before(e.from)) {
+	if e.isEmpty() || (!o.isEmpty() && o.from.Before(e.from)) {
 		e.from = o.from
 	}
 	if o.to.After(e.to) {
@@ -75,282 +209,148 @@ func (e extent) union(o extent) extent {
 	return e
 }
 
-func (e extent) covers(o extent) bool { return !o.from.Before(e.from) && !o.to.After(e.to) }
+// countPeriod bounds the age of the count in the bucket, which is all that is left if every volume is restored.
+const countPeriod = time.Minute
 
-// Keep starts the record of a replica's disk, and makes its pushes wait for the record. Call [Own.Run] before the
-// replica runs, and end it after the replica has ended.
-func (r *Register) Keep(cfg OwnConfig) *Own {
-	o := &Own{r: r, cfg: cfg, record: cfg.Holder}
-	var err error
-	o.record.Disk, o.isNew, err = diskID(cfg.File)
-	if err != nil {
-		r.log.Warn("cannot store the ID of the disk, so the next start will look like a new disk", "err", err)
-	}
-	cfg.Replica.NoteDisk(ringapi.HolderMarks(&o.record)[ring.MarkDisk])
+// update makes the record describe the disk as it is now.
+func (o *Own) update() {
+	r := o.r
 	r.mu.Lock()
-	if last := r.records[o.record.Disk]; last != nil {
-		o.record.Copies, o.record.ZoneAware, o.record.KeysPercent = last.Copies, last.ZoneAware, last.KeysPercent
-	}
+	arrivals := o.arrivals
 	r.mu.Unlock()
-	o.update()
-	cfg.Pushed.OnArrival(o.cover)
-	return o
-}
-
-var validDiskID = regexp.MustCompile(`^[0-9a-f]{12}$`)
-
-// diskID returns the ID in a file, or stores a new one.
-func diskID(path string) (id string, isNew bool, _ error) {
-	if text, err := os.ReadFile(path); err == nil && validDiskID.MatchString(strings.TrimSpace(string(text))) {
-		return strings.TrimSpace(string(text)), false, nil
-	}
-	random := make([]byte, 6)
-	rand.Read(random) // never returns an error
-	random[0] |= 1    // a mark of 0 stands for none
-	id = hex.EncodeToString(random)
-	return id, true, durable.WriteFile(path, []byte(id+"\n"))
-}
-
-// recordWait bounds the time for which a push waits until the bucket has its record. After that, or while the bucket
-// fails, the ring entry has to do.
-const recordWait = 500 * time.Millisecond
-
-// cover makes the record cover the timestamps of a push, before the push is acknowledged. That takes a request only
-// after a pause of the traffic, and for spans with unusual timestamps.
-func (o *Own) cover(from, to time.Time) {
-	r, pushed := o.r, extent{from, to}
-	r.mu.Lock()
-	o.arrived = o.arrived.union(pushed)
-	h := &o.record
-	isCovered := h.State == ringapi.HolderHolds && !h.InKafka && extent{h.From, h.To}.covers(pushed)
-	r.mu.Unlock()
-	var spread replica.Redundancy
-	if !isCovered {
-		spread = o.cfg.Replica.Redundancy()
-	}
+	pushed, fromKafka := heldBy(o.cfg.Pushed, r.cfg.Visible), heldBy(o.cfg.FromKafka, r.cfg.Visible)
+	now, expects, isDone := o.cfg.Replica.Redundancy(), o.cfg.Expects(), o.cfg.Done()
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if !isCovered {
-		if h.State == ringapi.HolderHolds {
-			pushed = pushed.union(extent{h.From, h.To.Add(-ringapi.HolderStep)})
+	if o.arrivals != arrivals && pushed.isEmpty() { // the first span has come just now
+		nudge(o.wake)
+		return
+	}
+	if now.Copies > 0 && now.Spread != o.spread {
+		o.spread, o.weakAt = now.Spread, time.Now()
+	}
+	h := o.lastRecord()
+	switch {
+	case isDone:
+		h = o.empty()
+	case !pushed.isEmpty():
+		spread := ringapi.SpreadOf(&h)
+		if h.State != ringapi.HolderHolds || h.InKafka {
+			spread = o.spread
+		} else if o.arrivals != o.counted { // a copy has as many other copies as the ring has owners
+			spread = spread.Weakest(o.spread)
 		}
-		o.change(o.holding(pushed, false, spread))
-		o.awaitedUntil = time.Now().Add(recordWait)
+		h = holding(h, pushed.union(fromKafka), spread)
+	case expects && r.hasBeenUsed(h.Ring):
+		spans := fromKafka
+		if spans.isEmpty() && !h.To.IsZero() { // an idle replica changes nothing
+			spans = extent{h.From, h.To.Add(-ringapi.HolderStep)}
+		} else if step := time.Now().Truncate(ringapi.HolderStep); spans.isEmpty() {
+			spans = extent{step, step}
+		}
+		h = holding(h, spans, o.spread)
+	case !fromKafka.isEmpty():
+		h = holding(h, fromKafka, ringapi.Spread{Copies: 1})
+		h.InKafka = true
+	default:
+		h = o.empty()
 	}
-	rec := r.records[h.Disk]
-	if !o.stored.covers(extent{from, to}) && time.Now().Before(o.awaitedUntil) {
-		r.await(o.awaitedUntil, rec.isStored)
+	if h != o.record && h.State == ringapi.HolderHolds && now.KeysPercent != nil { // alone it is not worth a change
+		h.KeysPercent = now.KeysPercent()
 	}
+	o.change(h)
 }
 
-// holding returns the record for some spans. It reaches one step further, so that current spans never wait for it.
-func (o *Own) holding(spans extent, inKafka bool, spread replica.Redundancy) ringapi.Holder {
+// lastRecord returns the last record of the spans on this disk, at the start from the last process. It
+// renews the ID of a copy. The caller holds mu.
+func (o *Own) lastRecord() ringapi.Holder {
 	h := o.record
-	h.State, h.InKafka = ringapi.HolderHolds, inKafka
-	h.From, h.To = spans.from.UTC(), spans.to.Add(ringapi.HolderStep).UTC()
-	if spread.Copies > 0 { // otherwise the ring is not known yet
-		h.Copies, h.ZoneAware = spread.Copies, spread.ZoneAware
+	if h.State == "" {
+		h = o.empty()
+		known := cmp.Or(o.r.records[o.id.disk], new(record))
+		if mayHold(&known.Holder) {
+			h.State, h.From, h.To, h.InKafka = ringapi.HolderHolds, known.From, known.To, known.InKafka
+			h.Copies, h.ZoneAware = known.Copies, known.ZoneAware
+		} else if o.hadSpans && (known.State == "" || known.State == ringapi.HolderEmpty) {
+			h.State, h.Copies = ringapi.HolderHolds, 1 // the last process may have been no part of a cluster
+		}
 	}
-	if h.Copies == 0 || inKafka {
-		h.Copies = 1
+	if o.isCopy {
+		o.r.log.Warn("this disk is an older copy of the disk that has run here; it lacks the later spans", "disk", o.id.disk)
+		o.renew()
 	}
-	if h != o.record && spread.KeysPercent != nil { // alone it is not worth a change
-		h.KeysPercent = spread.KeysPercent()
-	}
+	h.Disk = o.id.disk
 	return h
 }
 
-// change publishes a record, unless it is the current one. The caller holds the mutex.
-func (o *Own) change(h ringapi.Holder) {
-	r := o.r
-	known := cmp.Or(r.records[h.Disk], new(record))
-	// Others may close the record while they cannot reach this disk. A new version overrules that. This process may not
-	// have read their change yet, so it also takes a new version whenever it hears a silent replica again.
-	if h == o.record && known.Holder == h && o.reunions == r.reunions {
-		return
-	}
-	if last := (extent{o.record.From, o.record.To}); known.isStored() && known.Holder == o.record && !o.record.InKafka {
-		o.stored = last
-	} else if !last.covers(o.stored) {
-		o.stored = extent{}
-	}
-	h.Version, o.reunions = max(time.Now().UnixMilli(), known.Version+1), r.reunions
-	o.record = h
-	r.learn(&h).own = true
-	o.publish()
-	r.nudge()
-}
-
-func (o *Own) publish() {
-	marks := ringapi.HolderMarks(&o.record)
-	if o.proof != 0 {
-		marks[ring.MarkCopied] = o.proof
-	}
-	o.cfg.Publish(marks)
-}
-
-// held returns the spans that queries may not find in the bucket, if they find blocks after some time.
-func (o *Own) held(visible time.Duration) (spans extent, inKafka bool) {
-	if o.cfg.Done() {
-		return extent{}, false
-	}
-	spans.from, spans.to = o.cfg.Pushed.Held(visible)
-	if inKafka = spans.to.IsZero() && o.cfg.FromKafka != nil; o.cfg.FromKafka != nil {
-		from, to := o.cfg.FromKafka.Held(visible)
-		spans = spans.union(extent{from, to})
-	}
-	return spans, inKafka
-}
-
-// update makes the record describe the disk as it is now, and returns the redundancy that it has used.
-func (o *Own) update() replica.Redundancy {
-	r := o.r
-	r.mu.Lock()
-	o.arrived = extent{} // the store has these spans now
-	r.mu.Unlock()
-	spans, inKafka := o.held(r.cfg.Visible)
-	spread := o.cfg.Replica.Redundancy()
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if spans = spans.union(o.arrived); spans.to.IsZero() {
-		o.change(o.empty())
-	} else {
-		o.change(o.holding(spans, inKafka && o.arrived.to.IsZero(), spread))
-	}
-	return spread
+// holding returns a record for some spans. Its range reaches one step further, so that it seldom changes.
+func holding(h ringapi.Holder, spans extent, s ringapi.Spread) ringapi.Holder {
+	h.State, h.InKafka, h.Copies, h.ZoneAware = ringapi.HolderHolds, false, max(s.Copies, 1), s.ZoneAware
+	h.From, h.To = spans.from.UTC(), spans.to.Add(ringapi.HolderStep).UTC()
+	return h
 }
 
 func (o *Own) empty() ringapi.Holder {
 	h := o.cfg.Holder
-	h.Disk, h.Version, h.State = o.record.Disk, o.record.Version, ringapi.HolderEmpty
+	h.Disk, h.Version, h.State = o.id.disk, o.record.Version, ringapi.HolderEmpty
 	return h
 }
 
-// Run keeps the record up to date until ctx ends. It then writes the last record.
-func (o *Own) Run(ctx context.Context) error {
-	tick := time.NewTicker(lookPeriod)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			o.end(context.WithoutCancel(ctx))
-			return nil
-		case <-tick.C:
-			o.prove(o.update().CompleteUntil) // in this order, so that the record has the copies before the proof
-		}
-	}
-}
-
-// proofDelay spares the ring the proofs for a replica that only restarts.
-const proofDelay = 20 * time.Second
-
-// prove publishes that this replica has copied from all others since the absent disks have gone.
-func (o *Own) prove(completeUntil time.Time) {
-	r, v := o.r, o.r.cfg.View()
-	var unnoted []ringapi.Absence
-	var goneAt time.Time
-	noted := map[string]bool{}
-	r.mu.Lock()
-	away := r.look(v)
-	absent, mayReturn := toCopy(away, &o.cfg.Holder), false
-	for i := range absent {
-		rec := r.records[absent[i].Disk]
-		if rec.awaySince.After(goneAt) {
-			goneAt = rec.awaySince
-		}
-		mayReturn = mayReturn || (rec.State != ringapi.HolderForgotten && absent[i].Name == rec.Instance)
-		noted[rec.Disk] = true
-		if !o.noted[rec.Disk] {
-			unnoted = append(unnoted, absent[i])
-		}
-	}
-	o.noted = noted
-	isReplaced := len(absent) > 0 && (o.isNew && !o.isReady || r.newDiskAt.After(goneAt))
-	isDue := len(absent) > 0 && (isReplaced || !mayReturn || time.Since(goneAt) > proofDelay)
-	if proof := proofOf(absent); isDue && r.readAfter == r.changes && completeUntil.After(goneAt) && proof != o.proof {
-		o.proof = proof
-		o.publish()
-	}
-	r.mu.Unlock()
-	for i := range unnoted {
-		o.cfg.Replica.NoteAbsent(unnoted[i].Instance, unnoted[i].Zone)
-	}
-	if isReplaced {
-		o.cfg.Replica.CopyAbsentShares()
-	}
-}
-
-// replaceWait bounds the wait of [Own.Ready], because a member that is down withholds its proof.
-const replaceWait = 15 * time.Second
-
-// Ready returns an error while a new disk waits for the record of the disk that it replaces to be closed. If a rollout
-// destroyed the next disk before that, the two disks would count as a loss.
-func (o *Own) Ready() error {
+// change publishes a record, unless it is the current one. The caller holds mu.
+func (o *Own) change(h ringapi.Holder) {
 	r := o.r
-	if !o.isNew || o.cfg.Replica.CaughtUp() != nil { // the replica reports that itself
-		return nil
+	known := cmp.Or(r.records[h.Disk], new(record))
+	// Others may close the record while they cannot reach this disk. A new version overrules that.
+	if known.Holder != o.record || h.State != ringapi.HolderHolds || h.InKafka {
+		o.fenced = ringapi.Spread{}
 	}
-	v := r.cfg.View()
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if o.caughtUpAt.IsZero() {
-		o.caughtUpAt = time.Now()
-	}
-	if o.isReady || time.Since(o.caughtUpAt) > replaceWait {
-		o.isReady = true
-		return nil
-	}
-	if r.readAfter == 0 && r.failure == nil && (r.runningSince.IsZero() || time.Since(r.runningSince) < readWait) {
-		return errors.New("the records in the bucket are not read yet")
-	}
-	if absent := toCopy(r.look(v), &o.cfg.Holder); len(absent) > 0 {
-		return fmt.Errorf("the replicas are still copying the spans of %s", strings.Join(ringapi.AbsentNames(absent), ", "))
-	}
-	o.isReady = true
-	return nil
-}
-
-const (
-	// askTimeout and endTimeout bound the delay of a shutdown while a replica or the bucket is down.
-	askTimeout = 500 * time.Millisecond
-	endTimeout = 2 * time.Second
-)
-
-// Stopping asks the other replicas whether they have all their spans, before this one leaves the ring. If so, its last
-// record counts all owners of a span as copies, and a second replica may leave without an operator.
-func (o *Own) Stopping(ctx context.Context) {
-	if spans, _ := o.held(o.r.cfg.Visible); spans.to.IsZero() {
+	isCountDue := known.Count != o.id.count && time.Since(time.UnixMilli(h.Version)).Abs() > countPeriod
+	if h == o.record && known.Holder == h && !isCountDue {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
-	defer cancel()
-	if o.cfg.Replica.OthersAreComplete(ctx) {
-		owners := o.cfg.Replica.Redundancy().Owners
-		o.r.mu.Lock()
-		defer o.r.mu.Unlock()
-		o.lastCopies = owners
+	if o.fenced.Copies > 0 { // a query may learn this record at once
+		o.fenced = ringapi.Spread{Copies: max(o.fenced.Copies, h.Copies), ZoneAware: o.fenced.ZoneAware || h.ZoneAware}
 	}
+	h.Version = max(time.Now().UnixMilli(), known.Version+1)
+	o.record = h
+	r.learn(&entry{Holder: h, Addr: o.cfg.Addr, Count: o.id.count}).isDue = true
+	marks := ringapi.HolderMarks(&h)
+	o.cfg.Replica.NoteDisk(marks[ring.MarkDisk])
+	o.cfg.Publish(marks)
+	nudge(r.wake)
 }
 
-// end writes the record of a replica that has stopped.
+// end writes the record of a replica that has stopped. Only now is its range of time final.
 func (o *Own) end(ctx context.Context) {
 	r := o.r
 	o.update()
-	unuploaded, _ := o.held(0)
+	o.handOver(ctx)
+	left := heldBy(o.cfg.Pushed, 0).union(heldBy(o.cfg.FromKafka, 0))
 	r.mu.Lock()
-	if h := o.record; h.State == ringapi.HolderHolds {
-		if unuploaded.to.IsZero() {
-			h.State, h.UploadedAt = ringapi.HolderUploaded, time.Now().UTC()
-		}
-		if !h.InKafka {
-			h.Copies = max(h.Copies, o.lastCopies)
-		}
+	h := o.record
+	h.Stopped = true
+	if h.State == ringapi.HolderHolds && left.isEmpty() {
+		h.State, h.UploadedAt = ringapi.HolderUploaded, time.Now().UTC()
+	}
+	if h.State != ringapi.HolderEmpty {
 		o.change(h)
 	}
+	last := r.records[h.Disk].entry
 	r.mu.Unlock()
-	ctx, cancel := context.WithTimeout(ctx, endTimeout)
-	defer cancel()
-	if err := r.sync(ctx, false); err != nil {
+	r.saveFile()
+	go r.pollAll(ctx, o.witnesses(), []entry{last})
+	if err := r.writeDue(ctx, false); err != nil {
 		r.log.Warn("the bucket lacks the last record of this replica", "err", err)
 	}
+}
+
+// FewestCopies returns the copies of the weakest recent span, if these are fewer than the ring promises. Otherwise it
+// returns 0.
+func (o *Own) FewestCopies() int {
+	o.r.mu.Lock()
+	defer o.r.mu.Unlock()
+	if !o.isWeak() {
+		return 0
+	}
+	return o.record.Copies
 }

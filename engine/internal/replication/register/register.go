@@ -1,14 +1,18 @@
 // Package register knows which disks may hold acknowledged spans that are not in the bucket, also after every process
 // has restarted.
 //
-// Each replica keeps the record of its own disk ([Own]), and publishes it in the bucket and in its ring entry. Each
-// process collects the records ([Register]), and saves them in a file. A disk with a record that is in no ring
-// is absent. Queries then fail if the absent disks may have all copies of a span.
+// Each replica keeps the record of its own disk ([Own]), and each process collects the records ([Register]). A result is
+// complete unless the disks that it has done without may have all copies of a span, see [ringapi.HolderIsNeeded]. That
+// rule is right because three things always hold:
 //
-// Invariant: a record stops counting only through evidence. Its replica has uploaded the spans, all other replicas
-// have copied them, or an operator has given them up. Time and the removal of a ring entry are no evidence.
+//  1. A span is acknowledged only under a record that no later query can overlook, and that claims no more copies than
+//     the span has (fence.go, exchange.go).
+//  2. A record claims more copies or stops counting only through evidence. Its replica has uploaded the spans, all
+//     members have copied them, or an operator has given them up (settle.go). Time and the removal of a ring entry are no
+//     evidence.
+//  3. A disk that has lost spans has a new ID (identity.go).
 //
-// docs/decisions/0032-absent-replicas.md explains the design.
+// docs/decisions/0032-absent-replicas.md explains the design, and model_test.go explores it.
 package register
 
 import (
@@ -21,10 +25,13 @@ import (
 	"sync"
 	"time"
 
+	"github.com/cespare/xxhash/v2"
+
 	"github.com/ringctl/ringctl/engine/internal/bucket"
-	"github.com/ringctl/ringctl/engine/internal/support/gap"
+	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
+	"github.com/ringctl/ringctl/engine/internal/replication/replica"
+	"github.com/ringctl/ringctl/engine/internal/support/census"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
-	"github.com/ringctl/ringctl/internal/support/shell"
 	"github.com/ringctl/ringctl/internal/support/slowlock"
 )
 
@@ -37,170 +44,180 @@ type Config struct {
 	View func() View
 	// Poll is the time between two reads of the bucket while no disk is away. With 0, it is not read then.
 	Poll time.Duration
-	// Visible is the time after which every query reads a block that was uploaded.
-	Visible time.Duration
+	// Visible is the time after which every query usually reads a block that was uploaded. After Listed, a list of
+	// blocks that lacks the block says that it is out of date.
+	Visible, Listed time.Duration
+	// Exchange calls [Register.Exchange] of another process.
+	Exchange func(ctx context.Context, addr string, ours *peerpb.Records) (*peerpb.Records, error)
 	// Built returns when block-builders had read all records of a partition, or the zero time. It may be nil.
 	Built func(ctx context.Context, partition int32) time.Time
 }
 
 // Register holds the records of all disks. Safe for concurrent use.
 type Register struct {
+	peerpb.UnimplementedRegisterServer
 	cfg     Config
 	log     *slog.Logger
-	started time.Time
 	wake    chan struct{}
-	syncing slowlock.Mutex // held during the requests to the bucket
+	reading slowlock.Mutex // held while the bucket is read
+	writing slowlock.Mutex // held while it is written
 	saving  sync.Mutex     // held while the file is written
 
-	mu      sync.Mutex
-	records map[string]*record // by disk
-	unsaved bool               // the file lacks a change
-	// A disk can hold spans for a moment before its ring entry says so. So the bucket is read after each change of the
-	// disks that serve. changes counts them, and readAfter is that count when the last successful read began.
-	changes, readAfter int
-	changedAt, readAt  time.Time
-	runningSince       time.Time     // zero until Run
-	reunions           int           // counts the disks that serve again after their heartbeat had timed out
-	newDiskAt          time.Time     // when a disk without a record last joined a ring
-	failure            error         // of the last requests to the bucket
-	synced             chan struct{} // closed and replaced when they have ended
+	mu        sync.Mutex
+	records   map[string]*record // by disk
+	owners    map[string]*Own    // of this process, by disk
+	unsaved   bool               // the file lacks a change
+	readAt    time.Time          // when the last successful read of the bucket began
+	changedAt time.Time          // when a disk last stopped serving
+	newDiskAt time.Time          // when this process last learned of a disk
+	failure   error              // of the last read of the bucket
+	fenced    chan struct{}      // closed and replaced when a record of this process is fenced
+}
+
+// entry is a record as processes store and exchange it.
+type entry struct {
+	ringapi.Holder
+	Addr  string `json:"addr,omitempty"`  // of its process
+	Count int64  `json:"count,omitempty"` // see [identity]
 }
 
 // record holds the latest record of a disk, and its state in this process.
 type record struct {
-	ringapi.Holder
-	own       bool
-	objects   []object  // that the bucket has, as far as this process knows
-	serves    bool      // at the last look at the rings
-	awaySince time.Time // zero while it serves
-	wasSilent bool      // its heartbeat has timed out since it last served
-	failedAt  time.Time // see noteFailure
+	entry
+	digest  uint64   // see digestOf
+	count   int64    // the highest that this process has heard of
+	objects []object // that the bucket has, as far as this process knows
+	isDue   bool     // this process has made the record, and writes it at once
+	// At the last look, its ring showed it as serving, or as not serving. Both are false if that ring is not followed.
+	serves, isDown bool
+	learnedAt      time.Time // of its present version and state
+	heardAt        time.Time // when its process last took part in an exchange
+	absentSince    time.Time // zero while a ring has it
 }
 
 // Open loads the records of the last process. [Register.Run] reads the bucket.
 func Open(cfg Config, log *slog.Logger) *Register {
 	r := &Register{
-		cfg: cfg, log: log, started: time.Now(), wake: make(chan struct{}, 1), records: map[string]*record{},
-		changes: 1, changedAt: time.Now(), synced: make(chan struct{}),
+		cfg: cfg, log: log, wake: make(chan struct{}, 1), records: map[string]*record{}, owners: map[string]*Own{},
+		changedAt: time.Now(), fenced: make(chan struct{}),
 	}
 	r.loadFile()
 	return r
 }
 
 // learn keeps a record unless a later one is known. The caller holds mu.
-func (r *Register) learn(h *ringapi.Holder) *record {
-	known := r.records[h.Disk]
+func (r *Register) learn(e *entry) *record {
+	known := r.records[e.Disk]
 	if known == nil {
-		known = new(record)
-		r.records[h.Disk] = known
+		known, r.newDiskAt = new(record), time.Now()
+		r.records[e.Disk] = known
 	}
-	if objectOf(h).compare(objectOf(&known.Holder)) > 0 {
-		r.unsaved = r.unsaved || mayHold(h) || mayHold(&known.Holder)
-		known.Holder = *h
+	addr := cmp.Or(known.Addr, e.Addr)
+	if objectOf(&e.Holder).compare(objectOf(&known.Holder)) > 0 {
+		digest := digestOf(&e.Holder)
+		r.unsaved = r.unsaved || (digest != known.digest && (mayHold(&e.Holder) || mayHold(&known.Holder)))
+		addr = cmp.Or(e.Addr, addr)
+		known.entry, known.digest, known.learnedAt, known.isDue = *e, digest, time.Now(), false
 	}
+	known.Addr = addr
+	r.learnCount(e.Disk, e.Count)
 	return known
+}
+
+// learnCount takes a count that a disk has had. The caller holds mu.
+func (r *Register) learnCount(disk string, count int64) {
+	if o := r.owners[disk]; o != nil && !o.id.hasHad(count) {
+		o.isCopy = true
+		o.cfg.Replica.NoteDisk(replica.UncheckedDisk)
+		nudge(o.wake)
+	}
+	if rec := r.records[disk]; rec != nil {
+		rec.count = max(rec.count, count)
+	}
 }
 
 // close gives a record the state that the evidence shows. The caller holds mu.
 func (r *Register) close(h ringapi.Holder, state ringapi.HolderState) {
 	h.State = state
-	r.learn(&h)
-	r.nudge()
+	rec := r.learn(&entry{Holder: h})
+	rec.isDue = rec.State == state
+	nudge(r.wake)
 }
 
 func mayHold(h *ringapi.Holder) bool {
 	return h.State == ringapi.HolderHolds || h.State == ringapi.HolderForgotten
 }
 
-func (r *Register) nudge() {
+// hasBeenUsed reports whether a disk of a ring is known to have held pushed spans. The caller holds mu.
+func (r *Register) hasBeenUsed(ringName string) bool {
+	for _, rec := range r.records {
+		if rec.Ring == ringName && rec.Copies > 0 && !rec.InKafka {
+			return true
+		}
+	}
+	return false
+}
+
+func nudge(wake chan<- struct{}) {
 	select {
-	case r.wake <- struct{}{}:
+	case wake <- struct{}{}:
 	default:
 	}
 }
 
-// readWait bounds the time for which queries wait for the bucket after a disk has gone. Afterwards they rely on the
-// last ring entry of the disk.
-const readWait = time.Second
+// announce wakes the pushes that wait for a fence. The caller holds mu.
+func (r *Register) announce() {
+	close(r.fenced)
+	r.fenced = make(chan struct{})
+}
+
+// await waits for the next fence, and returns false if ctx ends first. It releases mu meanwhile.
+func (r *Register) await(ctx context.Context) bool {
+	fenced := r.fenced
+	r.mu.Unlock()
+	defer r.mu.Lock()
+	select {
+	case <-fenced:
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}
 
 // returnWait is the time after a change in which an absent disk is probably restarting.
 const returnWait = 30 * time.Second
 
-// Gaps returns what a query lacks that reads the replicas of a view, and covers a range of time. mayClose says that
-// the gaps are so new that the query should wait a moment.
-func (r *Register) Gaps(v View, from, to time.Time) (gaps []gap.Gap, mayClose bool) {
+// Disks returns the disks that may have spans of a range of time, for a query that knows a view. mayReturn says that a
+// disk has gone only just now, so that the query should wait a moment for it.
+func (r *Register) Disks(v View, from, to time.Time) (disks []census.Disk, mayReturn bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	away := r.missedHere(v)
-	if r.readAfter < r.changes && r.failure == nil && time.Since(r.changedAt) < readWait {
-		changes := r.changes
-		r.await(r.changedAt.Add(readWait), func() bool { return r.readAfter >= changes })
-		away = r.missedHere(v)
-	}
-	mayClose = time.Since(r.changedAt) < returnWait
-	if r.readAfter == 0 {
-		why := cmp.Or(r.failure, context.DeadlineExceeded)
-		return []gap.Gap{gap.FromError(gap.Unlisted, "the records of absent replicas", why)}, mayClose
-	}
-	away = slices.DeleteFunc(away, func(a ringapi.Absence) bool { return !ringapi.HolderOverlaps(&a.Holder, from, to) })
-	var needed []ringapi.Absence
-	for _, a := range judge(away) {
-		if a.Needed && a.Ring == ringapi.HeldByKafka {
-			gaps = append(gaps, gap.New(gap.Unreadable, "lost spans %s, which Kafka has deleted before they were in a "+
-				"block; accept that with: ringctl forget %s", ringapi.HolderExtent(a.Holder), shell.Quote(a.Name)))
-		} else if a.Needed {
-			needed = append(needed, a)
-		}
-	}
-	if len(needed) == 0 {
-		return gaps, false
-	}
-	return append(gaps, gap.New(gap.Unreachable, "recent spans of absent replicas: %s; %s",
-		ringapi.DescribeAbsences(needed), wayOut(needed))), mayClose
+	disks = slices.DeleteFunc(r.look(v), func(d census.Disk) bool { return !ringapi.HolderOverlaps(&d.Holder, from, to) })
+	return disks, time.Since(r.changedAt) < returnWait
 }
 
-// wayOut returns the advice for a query that needs absent disks.
-func wayOut(needed []ringapi.Absence) string {
-	waits := slices.DeleteFunc(slices.Clone(needed), func(a ringapi.Absence) bool {
-		return a.State == ringapi.HolderUploaded
-	})
-	if len(waits) == 0 {
-		return "their last blocks are found within a minute"
-	}
-	names := ringapi.AbsentNames(waits)
-	if len(names) > 5 {
-		return "see: ringctl doctor"
-	}
-	for i := range names {
-		names[i] = shell.Quote(names[i])
-	}
-	return "bring them back with their disks, or give the spans up with: ringctl forget --everywhere " +
-		strings.Join(names, " ")
-}
-
-// await waits for the bucket until a condition holds, a request fails, or the deadline. It releases mu meanwhile.
-func (r *Register) await(deadline time.Time, done func() bool) {
-	timer := time.NewTimer(time.Until(deadline))
-	defer timer.Stop()
-	for expired := false; !expired && !done() && r.failure == nil; {
-		synced := r.synced
-		r.nudge()
-		r.mu.Unlock()
-		select {
-		case <-synced:
-		case <-timer.C:
-			expired = true
-		}
-		r.mu.Lock()
-	}
-}
-
-// Absent returns the disks whose spans queries cannot read, sorted by name.
+// Absent returns the disks whose spans queries cannot read, sorted by name. It sets Needed only where no ring shows the
+// cause, so not for a quorum of ingesters that are all in their ring.
 func (r *Register) Absent() []ringapi.Absence {
 	v := r.cfg.View()
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return judge(r.missedHere(v))
+	disks := slices.DeleteFunc(r.look(v), func(d census.Disk) bool {
+		return d.Serves || !mayHold(&d.Holder) || (d.InKafka && v.hasOwner(d.Partition, time.Now()))
+	})
+	away, records := census.Absences(disks), census.Holders(disks)
+	isUnknownToRing := func(h ringapi.Holder) bool {
+		return h.Ring != ringapi.HeldByIngesters || !r.records[h.Disk].absentSince.IsZero()
+	}
+	for i := range away {
+		a := &away[i]
+		a.Needed = ringapi.HolderIsNeeded(&a.Holder, records) &&
+			slices.ContainsFunc(ringapi.HolderQuorum(&a.Holder, records), isUnknownToRing)
+	}
+	slices.SortFunc(away, func(a, b ringapi.Absence) int {
+		return cmp.Or(strings.Compare(a.Name, b.Name), strings.Compare(a.Disk, b.Disk))
+	})
+	return away
 }
 
 // Lost returns the disks that operators have given up with their spans, the oldest first.
@@ -222,21 +239,33 @@ func (r *Register) Lost() (lost []ringapi.Holder) {
 	return lost
 }
 
+// Named returns the disks of a request whose records count, also those that the ring of this process still has.
+func (r *Register) Named(req ringapi.ForgetDisks) []ringapi.Absence {
+	v := r.cfg.View()
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return census.Absences(slices.DeleteFunc(r.look(v), func(d census.Disk) bool {
+		_, isNamed := req.Versions[d.Disk]
+		return !isNamed
+	}))
+}
+
 // Forget records that some disks will not return. The spans that only such disks had are lost. After an error,
 // the change is in effect in this process, and reaches the bucket later.
 func (r *Register) Forget(ctx context.Context, req ringapi.ForgetDisks) error {
-	if err := r.sync(ctx, true); err != nil { // the last record of a disk may be only in the bucket
+	if err := r.read(ctx); err != nil { // the last record of a disk may be only in the bucket
 		r.log.Warn("forgetting disks without their records in the bucket", "err", err)
 	}
 	v := r.cfg.View()
 	r.mu.Lock()
-	r.look(v)
 	var named, gone []ringapi.Holder
-	for _, rec := range r.records {
-		if rec.State == ringapi.HolderHolds && rec.Version <= req.Versions[rec.Disk] {
-			named = append(named, rec.Holder)
-		} else if rec.State == ringapi.HolderForgotten {
-			gone = append(gone, rec.Holder)
+	for _, d := range r.look(v) {
+		// The last record of a dead process may be later than its ring entry, which the operator has seen.
+		seen, isNamed := req.Versions[d.Disk]
+		if d.State == ringapi.HolderHolds && isNamed && (d.Version <= seen || (ringapi.HolderIsOpen(&d.Holder) && !d.Responds)) {
+			named = append(named, d.Holder)
+		} else if d.State == ringapi.HolderForgotten {
+			gone = append(gone, d.Holder)
 		}
 	}
 	lost := ringapi.LostHolders(append(gone, named...))
@@ -251,7 +280,7 @@ func (r *Register) Forget(ctx context.Context, req ringapi.ForgetDisks) error {
 	}
 	r.mu.Unlock()
 	r.saveFile()
-	if err := r.sync(ctx, false); err != nil {
+	if err := r.writeDue(ctx, false); err != nil {
 		return fmt.Errorf("record the forgotten disks in the bucket: %w", err)
 	}
 	return nil
@@ -262,7 +291,7 @@ func (r *Register) Forget(ctx context.Context, req ringapi.ForgetDisks) error {
 func (r *Register) NoteDeleted(ctx context.Context, topicID string, partition int32, from, to time.Time) error {
 	from = from.Truncate(ringapi.HolderStep)
 	h := ringapi.Holder{
-		Disk:  fmt.Sprintf("%012x", digest(fmt.Sprint(topicID, " ", partition, " ", from.Unix()))>>16),
+		Disk:  fmt.Sprintf("%012x", xxhash.Sum64String(fmt.Sprint(topicID, " ", partition, " ", from.Unix()))>>16),
 		State: ringapi.HolderHolds, Ring: ringapi.HeldByKafka, Instance: fmt.Sprint("kafka-partition-", partition),
 		Version: to.UnixMilli(), Partition: partition, Copies: 1,
 		// Spans are older than their records, and the clocks of senders may be ahead.
@@ -272,11 +301,7 @@ func (r *Register) NoteDeleted(ctx context.Context, topicID string, partition in
 		h.Instance = "kafka-topic"
 	}
 	r.mu.Lock()
-	r.learn(&h).own = true
+	r.learn(&entry{Holder: h}).isDue = true
 	r.mu.Unlock()
-	err := r.sync(ctx, false)
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.records[h.Disk].own = err != nil
-	return err
+	return r.writeDue(ctx, false)
 }

@@ -3,267 +3,445 @@ package register
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"log/slog"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/engine/internal/bucket/local"
+	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
+	"github.com/ringctl/ringctl/engine/internal/replication/replica"
+	"github.com/ringctl/ringctl/engine/internal/support/census"
 	"github.com/ringctl/ringctl/engine/internal/support/gap"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
-// faultyBucket counts its writes, and can be down.
-type faultyBucket struct {
+// cluster runs registers in virtual time, with stand-ins for the ring, the replicas and the network.
+type cluster struct {
+	t   *testing.T
+	dir string
 	bucket.Bucket
-	down   atomic.Bool
-	writes atomic.Int32
+	bucketIsDown, haveCopied atomic.Bool
+	writes                   atomic.Int32
+
+	mu        sync.Mutex
+	entries   map[string]ring.Instance
+	processes map[string]*process
 }
 
-func (b *faultyBucket) Put(ctx context.Context, name string, r io.Reader, size int64) error {
-	if b.down.Load() {
+// process is an ingester, or a querier without an Own.
+type process struct {
+	*Register
+	c    *cluster
+	own  *Own
+	end  func()
+	dead atomic.Bool
+	has  atomic.Bool // spans outside the bucket
+}
+
+func withCluster(t *testing.T, script func(c *cluster)) {
+	synctest.Test(t, func(t *testing.T) {
+		c := &cluster{t: t, dir: t.TempDir(), entries: map[string]ring.Instance{}, processes: map[string]*process{}}
+		var err error
+		if c.Bucket, err = local.Open(filepath.Join(c.dir, "bucket")); err != nil {
+			t.Fatal(err)
+		}
+		defer func() { c.kill(slices.Collect(maps.Keys(c.processes))...) }()
+		for _, id := range []string{"a", "b", "c"} {
+			c.start(id)
+		}
+		time.Sleep(time.Second)
+		for _, id := range []string{"a", "b", "c"} {
+			c.push(id, 2)
+		}
+		time.Sleep(3 * time.Second)
+		script(c)
+	})
+}
+
+// bucketOf is the bucket as a process reaches it.
+type bucketOf struct {
+	bucket.Bucket
+	p *process
+}
+
+func (b bucketOf) Put(ctx context.Context, name string, r io.Reader, size int64) error {
+	if b.p.c.bucketIsDown.Load() || b.p.dead.Load() {
 		return bucket.ErrDown
 	}
-	b.writes.Add(1)
+	b.p.c.writes.Add(1)
 	return b.Bucket.Put(ctx, name, r, size)
 }
 
-func (b *faultyBucket) List(ctx context.Context, prefix string, f func(bucket.Object) error) error {
-	if b.down.Load() {
+func (b bucketOf) List(ctx context.Context, prefix string, f func(bucket.Object) error) error {
+	if b.p.c.bucketIsDown.Load() {
 		return bucket.ErrDown
 	}
 	return b.Bucket.List(ctx, prefix, f)
 }
 
-// cluster takes the steps of registers one at a time, without their loops.
-type cluster struct {
-	t       *testing.T
-	dir     string
-	bucket  *faultyBucket
-	entries map[string]ring.Instance
-}
-
-func newCluster(t *testing.T) *cluster {
-	t.Helper()
-	dir := t.TempDir()
-	b, err := local.Open(filepath.Join(dir, "bucket"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return &cluster{t: t, dir: dir, bucket: &faultyBucket{Bucket: b}, entries: map[string]ring.Instance{}}
-}
-
 func (c *cluster) view() View {
-	return View{Ingesters: ring.New(&ring.Desc{Instances: c.entries}, ring.Config{ReplicationFactor: 3})}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for id, i := range c.entries {
+		if c.processes[id] != nil {
+			i.Timestamp = time.Now().Unix()
+			c.entries[id] = i
+		}
+	}
+	cfg := ring.Config{ReplicationFactor: 3, HeartbeatTimeout: time.Minute}
+	return View{Ingesters: ring.New(&ring.Desc{Instances: maps.Clone(c.entries)}, cfg)}
 }
 
-// start opens the register of a process with a disk, and lets it take one round.
-func (c *cluster) start(disk string) *Register {
-	cfg := Config{Bucket: c.bucket, File: filepath.Join(c.dir, disk), View: c.view, Visible: time.Minute}
-	r := Open(cfg, slog.New(slog.DiscardHandler))
-	c.step(r)
-	return r
+func (p *process) exchange(ctx context.Context, addr string, ours *peerpb.Records) (*peerpb.Records, error) {
+	p.c.mu.Lock()
+	other := p.c.processes[addr]
+	p.c.mu.Unlock()
+	if other == nil || p.dead.Load() {
+		return nil, errors.New("connection refused")
+	}
+	return other.Exchange(ctx, ours)
 }
 
-func (c *cluster) step(r *Register) {
-	c.t.Helper()
-	r.Absent()
-	if err := r.sync(c.t.Context(), true); err != nil && !errors.Is(err, bucket.ErrDown) {
+func (p *process) Held(time.Duration) (from, to time.Time) {
+	if p.has.Load() {
+		from = time.Now().Truncate(ringapi.HolderStep)
+		return from, from.Add(ringapi.HolderStep)
+	}
+	return from, to
+}
+
+func (*process) Redundancy() replica.Redundancy {
+	return replica.Redundancy{Spread: ringapi.Spread{Copies: 2}}
+}
+func (*process) NoteDisk(uint64)   {}
+func (*process) CopyAbsentShares() {}
+
+func (p *process) AllAreComplete(_ context.Context, since time.Time) bool {
+	return p.c.haveCopied.Load() && time.Now().After(since)
+}
+
+// open starts a process whose view of the ring comes from a function.
+func (c *cluster) open(id string, view func() View, isIngester bool) *process {
+	p, dir := &process{c: c}, filepath.Join(c.dir, id)
+	if err := os.MkdirAll(dir, 0o700); err != nil {
 		c.t.Fatal(err)
 	}
-	r.mu.Lock()
-	r.closeCopied(c.view(), r.look(c.view()))
-	r.mu.Unlock()
-	r.saveFile()
+	p.Register = Open(Config{
+		Bucket: bucketOf{c.Bucket, p}, File: filepath.Join(dir, "records"), View: view, Exchange: p.exchange,
+		Visible: time.Minute, Listed: 6 * time.Minute,
+	}, slog.New(slog.DiscardHandler))
+	ctx, stop := context.WithCancel(context.Background())
+	var wg sync.WaitGroup
+	if isIngester {
+		p.own = p.Keep(OwnConfig{
+			Holder: ringapi.Holder{Ring: ringapi.HeldByIngesters, Instance: id}, Addr: id, Dir: dir, Replica: p, Pushed: p,
+			UploadsAtEnd: true, Expects: func() bool { return true }, Done: func() bool { return false },
+			Publish: func(marks map[uint64]uint64) {
+				c.mu.Lock()
+				defer c.mu.Unlock()
+				if ctx.Err() == nil {
+					c.entries[id] = ring.Instance{ID: id, Addr: id, State: ring.Active, Versions: marks}
+				}
+			},
+		})
+		wg.Go(func() { _ = p.own.Run(ctx) })
+	}
+	wg.Go(func() { _ = p.Run(ctx) })
+	p.end = func() {
+		stop()
+		wg.Wait()
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.processes[id] = p
+	return p
 }
 
-var thisStep = time.Now().Truncate(ringapi.HolderStep).UTC()
+func (c *cluster) start(id string) *process { return c.open(id, c.view, true) }
 
-// join adds an ingester that holds spans, each of which has two copies.
-func (c *cluster) join(id, disk string) ringapi.Holder {
-	h := ringapi.Holder{
-		Disk: strings.Repeat(disk, 12), Version: time.Now().UnixMilli(), State: ringapi.HolderHolds,
-		Ring: ringapi.HeldByIngesters, Instance: id, From: thisStep, To: thisStep.Add(2 * ringapi.HolderStep), Copies: 2,
+func (c *cluster) querier(id string) *process {
+	p := c.open(id, c.view, false)
+	time.Sleep(time.Second)
+	return p
+}
+
+// stop ends processes in good order, and removes them from the ring.
+func (c *cluster) stop(ids ...string) {
+	for _, id := range ids {
+		c.processes[id].end()
+		c.mu.Lock()
+		delete(c.processes, id)
+		delete(c.entries, id)
+		c.mu.Unlock()
 	}
-	c.entries[id] = ring.Instance{ID: id, Timestamp: time.Now().Unix(), Versions: ringapi.HolderMarks(&h)}
-	if err := write(c.t.Context(), c.bucket, &h); err != nil && !c.bucket.down.Load() {
+}
+
+// kill is stop without a last word. It also keeps the file of the records as it was.
+func (c *cluster) kill(ids ...string) {
+	for _, id := range ids {
+		c.processes[id].dead.Store(true)
+	}
+	for _, id := range ids {
+		file := filepath.Join(c.dir, id, "records")
+		before, _ := os.ReadFile(file)
+		c.stop(id)
+		c.must(os.WriteFile(file, before, 0o600))
+	}
+}
+
+func (c *cluster) must(err error) {
+	c.t.Helper()
+	if err != nil {
 		c.t.Fatal(err)
 	}
-	return h
 }
 
-func (c *cluster) expectGap(r *Register, want string) {
+func (c *cluster) tryPush(id string, copies int) error {
+	p := c.processes[id]
+	p.has.Store(true)
+	p.own.NoteArrival()
+	ctx, cancel := context.WithTimeout(c.t.Context(), 5*time.Second)
+	defer cancel()
+	return p.own.Admit(ctx, ringapi.Spread{Copies: copies})
+}
+
+func (c *cluster) push(id string, copies int) { c.t.Helper(); c.must(c.tryPush(id, copies)) }
+
+// expect runs a query about this time that hears the members of the querier's ring, apart from some.
+func (c *cluster) expect(querier *process, want string, unheard ...string) {
 	c.t.Helper()
-	gaps, _ := r.Gaps(c.view(), thisStep, time.Now())
-	if got := strings.Join(gap.Texts(gaps), "\n"); (got == "") != (want == "") || !strings.Contains(got, want) {
+	doubt := querier.Ask(c.t.Context())
+	disks, _ := querier.Disks(querier.cfg.View(), time.Now().Add(-time.Minute), time.Now())
+	disks = slices.DeleteFunc(disks, func(d census.Disk) bool {
+		return d.State == ringapi.HolderUploaded || (d.InRing && !slices.Contains(unheard, d.Instance))
+	})
+	got := strings.Join(gap.Texts(census.Gaps(census.Needed(disks))), "\n")
+	if got == "" && doubt != nil {
+		got = doubt.Error()
+	}
+	if (got == "") != (want == "") || !strings.Contains(got, want) {
 		c.t.Errorf("got the gaps %q, want %q", got, want)
 	}
 }
 
-func (c *cluster) forget(r *Register, acceptLoss bool, disks ...ringapi.Holder) {
+func (c *cluster) forget(p *process, acceptLoss bool, names ...string) {
 	c.t.Helper()
-	req := ringapi.ForgetDisks{Versions: map[string]int64{}, AcceptLoss: acceptLoss}
-	for _, h := range disks {
-		req.Versions[h.Disk] = h.Version
-	}
-	if err := r.Forget(c.t.Context(), req); err != nil {
-		c.t.Fatal(err)
-	}
+	req := ringapi.GiveUp(slices.DeleteFunc(p.Absent(), func(a ringapi.Absence) bool {
+		return !slices.Contains(names, a.Name)
+	}))
+	req.AcceptLoss = acceptLoss
+	c.must(p.Forget(c.t.Context(), req))
 }
 
-func TestOnlyAnAbsentQuorumFailsQueriesAboutItsTime(t *testing.T) {
-	c := newCluster(t)
-	c.join("a", "a")
-	c.join("b", "b")
-	c.join("c", "c")
-	delete(c.entries, "a")
-	c.expectGap(c.start("first"), "")
-	delete(c.entries, "b")
-	r := c.start("second")
-	c.expectGap(r, "ringctl forget --everywhere a b")
-	if gaps, _ := r.Gaps(c.view(), thisStep.Add(-time.Hour), thisStep.Add(-time.Minute)); len(gaps) > 0 {
-		t.Errorf("an earlier time: got %v, want no gap", gaps)
-	}
-	c.join("b", "d")
-	c.expectGap(r, "a, b@bbbbbbbbbbbb")
-	c.entries["b"] = ring.Instance{ID: "b", Timestamp: time.Now().Unix()} // after a rollback
-	c.step(r)
-	c.expectGap(r, "")
+func TestOnlyAnAbsentQuorumFailsQueries(t *testing.T) {
+	withCluster(t, func(c *cluster) {
+		c.kill("a")
+		c.expect(c.querier("first"), "")
+		c.kill("b")
+		q := c.querier("second")
+		c.expect(q, "ringctl forget --everywhere a b")
+		c.must(os.RemoveAll(filepath.Join(c.dir, "b")))
+		c.start("b")
+		c.expect(q, "a, b@")
+	})
+}
+
+func TestOnlyADiskThatHasStoppedInGoodOrderKnowsItsTimes(t *testing.T) {
+	withCluster(t, func(c *cluster) {
+		c.stop("a")
+		c.kill("b")
+		q, earlier := c.querier("querier"), time.Now().Add(-24*time.Hour)
+		disks, _ := q.Disks(c.view(), earlier, earlier.Add(time.Hour))
+		if got := census.Names(disks); got != "b, c" {
+			t.Errorf("got %s for a query about yesterday, want b, c", got)
+		}
+	})
+}
+
+func TestAQueryLearnsOfDisksThatItsRingLacks(t *testing.T) {
+	withCluster(t, func(c *cluster) {
+		old := c.view()
+		q := c.open("querier", func() View { return old }, false)
+		time.Sleep(time.Second)
+		c.bucketIsDown.Store(true)
+		for _, id := range []string{"d", "e"} {
+			c.start(id)
+			c.push(id, 2)
+		}
+		c.expect(q, "the ring of this querier lacks: ")
+	})
+}
+
+func TestAPushWithFewerCopiesCountsUntilAllHaveCopied(t *testing.T) {
+	withCluster(t, func(c *cluster) {
+		q := c.querier("querier")
+		c.push("a", 1)
+		time.Sleep(time.Hour / 10)
+		c.expect(q, "do not respond: a", "a")
+		c.expect(q, "", "b")
+		c.haveCopied.Store(true)
+		time.Sleep(2 * time.Second)
+		c.expect(q, "", "a")
+	})
+}
+
+func TestAPushIsRefusedIfNoQueryCouldLearnOfIt(t *testing.T) {
+	withCluster(t, func(c *cluster) {
+		c.kill("b", "c")
+		c.bucketIsDown.Store(true)
+		c.push("a", 2)
+		if err := c.tryPush("a", 1); !errors.Is(err, errUnfenced) {
+			t.Errorf("without witnesses and bucket: got %v, want a refusal", err)
+		}
+		c.bucketIsDown.Store(false)
+		c.push("a", 1)
+	})
 }
 
 func TestRecordsSurviveOnOtherDisksWhileTheBucketIsDown(t *testing.T) {
-	c := newCluster(t)
-	c.bucket.down.Store(true)
-	c.join("a", "a")
-	c.join("b", "b")
-	c.expectGap(c.start("witness"), "the records of absent replicas")
-	clear(c.entries)
-	c.bucket.down.Store(false)
-	c.expectGap(c.start("witness"), "a, b")
-	c.expectGap(c.start("new node"), "a, b")
-}
-
-func TestForgettingLosesOnlyWhatTheOperatorHasSeen(t *testing.T) {
-	c := newCluster(t)
-	a, b := c.join("a", "a"), c.join("b", "b")
-	clear(c.entries)
-	r := c.start("first")
-	c.forget(r, false, a, b)
-	c.expectGap(r, "--everywhere a b")
-	c.forget(r, false, a)
-	c.expectGap(r, "--everywhere b")
-	earlier := b
-	earlier.Version--
-	c.forget(r, true, earlier)
-	c.expectGap(r, "--everywhere b")
-	c.forget(r, true, b)
-	if lost := r.Lost(); len(lost) != 2 {
-		t.Errorf("got the losses %+v, want a and b", lost)
-	}
-	c.step(r)
-	c.step(r)
-	later := c.start("second")
-	c.expectGap(later, "")
-	if lost := later.Lost(); len(lost) != 2 {
-		t.Errorf("got the losses %+v, want a and b", lost)
-	}
-}
-
-func TestADiskIsNeededWhileItMayShareSpansWithDisksThatWereGivenUp(t *testing.T) {
-	c := newCluster(t)
-	a, b := c.join("a", "a"), c.join("b", "b")
-	c.join("c", "c")
-	clear(c.entries)
-	r := c.start("first")
-	c.forget(r, true, a, b)
-	c.step(r)
-	c.expectGap(r, "--everywhere c")
-}
-
-func TestARecordIsClosedWhenAllMembersHaveCopied(t *testing.T) {
-	c := newCluster(t)
-	c.join("a", "a")
-	c.join("b", "b")
-	c.join("c", "c")
-	delete(c.entries, "a")
-	r := c.start("first")
-	for i, id := range []string{"b", "c"} {
-		c.entries[id].Versions[ring.MarkCopied] = proofOf(r.Absent())
-		c.step(r)
-		if got, want := len(r.Absent()), 1-i; got != want {
-			t.Fatalf("after the proof of %s: got %d absent disks, want %d", id, got, want)
+	withCluster(t, func(c *cluster) {
+		c.bucketIsDown.Store(true)
+		for _, id := range []string{"d", "e"} {
+			c.start(id)
+			c.push(id, 2)
 		}
-	}
-	c.step(r)
-	delete(c.entries, "b")
-	c.expectGap(c.start("second"), "")
+		c.expect(c.querier("first"), "the records of absent replicas")
+		c.kill("a", "b", "c", "d", "e", "first")
+		c.bucketIsDown.Store(false)
+		for _, id := range []string{"a", "b", "c"} {
+			c.start(id).has.Store(true)
+		}
+		c.expect(c.querier("second"), "--everywhere d e")
+	})
 }
 
-func TestAnUploadedDiskIsCopiedLikeAnyOther(t *testing.T) {
-	c := newCluster(t)
-	r := c.start("querier")
-	a := c.join("a", "a")
-	c.join("b", "b")
-	delete(c.entries, "a")
-	a.State, a.Copies, a.UploadedAt = ringapi.HolderUploaded, 3, time.Now()
-	if err := write(t.Context(), c.bucket, &a); err != nil {
-		t.Fatal(err)
+func TestForgettingLosesOnlyWhatTheOperatorHasAccepted(t *testing.T) {
+	withCluster(t, func(c *cluster) {
+		c.kill("a", "b", "c")
+		q := c.querier("first")
+		c.forget(q, false, "a", "b")
+		c.expect(q, "--everywhere a b c")
+		c.forget(q, false, "a")
+		c.expect(q, "--everywhere b c")
+		c.forget(q, true, "b")
+		c.expect(q, "--everywhere c") // it may have had the last copy of a span of the others
+		c.forget(q, true, "c")
+		time.Sleep(time.Minute)
+		later := c.querier("second")
+		if c.expect(later, ""); len(later.Lost()) != 3 || len(later.Absent()) != 0 {
+			t.Errorf("got the losses %+v and the absent disks %+v, want three losses", later.Lost(), later.Absent())
+		}
+	})
+}
+
+func TestANewDiskIsReadyWhenTheAbsentOneIsCopied(t *testing.T) {
+	withCluster(t, func(c *cluster) {
+		c.kill("a")
+		d := c.start("d")
+		time.Sleep(10 * time.Minute)
+		if err := d.own.Ready(); !strings.Contains(fmt.Sprint(err), "the spans of a") {
+			t.Errorf("before the copy: got %v, want it to wait for a", err)
+		}
+		c.haveCopied.Store(true)
+		time.Sleep(2 * time.Second)
+		c.must(d.own.Ready())
+		c.expect(c.querier("querier"), "", "b")
+	})
+}
+
+func TestARecordIsNotClosedWhileItsProcessResponds(t *testing.T) {
+	withCluster(t, func(c *cluster) {
+		c.haveCopied.Store(true)
+		c.processes["b"].own.cfg.LongestExport, c.processes["c"].own.cfg.LongestExport = 5*time.Second, 5*time.Second
+		c.mu.Lock()
+		delete(c.entries, "a")
+		c.mu.Unlock()
+		time.Sleep(30 * time.Second)
+		c.expect(c.querier("querier"), "lacks: a", "b")
+	})
+}
+
+func TestAnOlderCopyOfADiskIsAnotherDisk(t *testing.T) {
+	for name, witnessesRemain := range map[string]bool{"the others remember it": true, "the bucket does": false} {
+		withCluster(t, func(c *cluster) {
+			ids, pause := []string{"a", "b"}, 3*time.Second
+			if !witnessesRemain {
+				ids, pause = append(ids, "c"), countPeriod+pause
+			}
+			for _, id := range ids {
+				c.must(os.CopyFS(filepath.Join(c.dir, "copy", id), os.DirFS(filepath.Join(c.dir, id))))
+				c.push(id, 2)
+			}
+			time.Sleep(pause)
+			c.kill(ids...)
+			for _, id := range ids {
+				c.must(os.RemoveAll(filepath.Join(c.dir, id)))
+				c.must(os.Rename(filepath.Join(c.dir, "copy", id), filepath.Join(c.dir, id)))
+				c.start(id).has.Store(true)
+			}
+			t.Log(name)
+			c.expect(c.querier("querier"), "absent replicas: a@")
+		})
 	}
-	c.step(r)
-	successor := c.start("successor")
-	want := proofOf(r.Absent())
-	if got := proofOf(toCopy(successor.look(c.view()), &a)); got != want || got == 0 {
-		t.Fatalf("a process that started after the upload: got the proof %d, want %d", got, want)
-	}
-	c.entries["b"].Versions[ring.MarkCopied] = want
-	c.step(r)
-	if got := r.Absent(); len(got) > 0 {
-		t.Errorf("got %+v, want no absent disk", got)
-	}
+}
+
+func TestARestartKeepsTheDisk(t *testing.T) {
+	withCluster(t, func(c *cluster) {
+		c.kill("a", "b", "c")
+		for _, id := range []string{"a", "b", "c"} {
+			c.start(id).has.Store(true)
+		}
+		c.expect(c.querier("querier"), "", "a")
+	})
 }
 
 func TestADamagedRecordCounts(t *testing.T) {
-	c := newCluster(t)
-	a := c.join("a", "a")
-	clear(c.entries)
-	if err := os.WriteFile(filepath.Join(c.dir, "bucket", objectOf(&a).name()), []byte("{}"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	c.expectGap(c.start("first"), "--everywhere disk-aaaaaaaaaaaa")
+	withCluster(t, func(c *cluster) {
+		a := c.processes["a"].own
+		c.kill("a", "b", "c")
+		names, err := filepath.Glob(filepath.Join(c.dir, "bucket", Prefix, a.id.disk+".*"))
+		c.must(err)
+		c.must(os.WriteFile(names[0], []byte("{}"), 0o600))
+		c.expect(c.querier("querier"), "disk-"+a.id.disk)
+	})
 }
 
-func TestProcessesThatOnlyWatchWriteNothing(t *testing.T) {
-	c := newCluster(t)
-	c.join("a", "a")
-	idle := ringapi.Holder{Disk: "00000000000b", Version: 1, State: ringapi.HolderEmpty}
-	c.entries["b"] = ring.Instance{ID: "b", Timestamp: time.Now().Unix(), Versions: ringapi.HolderMarks(&idle)}
-	r := c.start("first")
-	clear(c.entries)
-	c.step(r)
-	c.step(r)
-	if got := c.bucket.writes.Load(); got != 1 {
-		t.Errorf("got %d writes, want only the record of a", got)
-	}
+func TestAnIdleClusterWritesNothing(t *testing.T) {
+	withCluster(t, func(c *cluster) {
+		c.querier("querier")
+		for _, id := range []string{"a", "b", "c"} {
+			c.processes[id].has.Store(false)
+		}
+		time.Sleep(2 * countPeriod)
+		before := c.writes.Load()
+		time.Sleep(30 * time.Minute)
+		if got := c.writes.Load() - before; got != 0 {
+			t.Errorf("got %d writes, want none", got)
+		}
+	})
 }
 
 func TestRecordsThatKafkaHasDeleted(t *testing.T) {
-	c := newCluster(t)
-	builder := c.start("builder")
-	for range 2 {
-		if err := builder.NoteDeleted(t.Context(), "topic", 3, thisStep, thisStep); err != nil {
-			t.Fatal(err)
+	withCluster(t, func(c *cluster) {
+		builder := c.querier("builder")
+		for range 2 {
+			c.must(builder.NoteDeleted(c.t.Context(), "topic", 3, time.Now(), time.Now()))
 		}
-	}
-	r := c.start("querier")
-	c.expectGap(r, "ringctl forget kafka-partition-3")
-	if got := ringapi.AbsentNames(r.Absent()); !slices.Equal(got, []string{"kafka-partition-3"}) || len(r.Absent()) != 1 {
-		t.Errorf("got %v, want one record", r.Absent())
-	}
+		q := c.querier("querier")
+		if c.expect(q, "ringctl forget kafka-partition-3"); len(q.Absent()) != 1 {
+			t.Errorf("got %v, want one record", q.Absent())
+		}
+	})
 }

@@ -1,6 +1,7 @@
 package register
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -9,15 +10,14 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
+	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
 const (
 	// lookPeriod is the time between two looks at the rings.
 	lookPeriod = time.Second
-	// awayPoll is the time between two reads of the bucket while a disk is away. The last record of a replica that
-	// stops arrives after it has left its ring, so the bucket is read at every look for freshFor after a change.
+	// awayPoll is the time between two reads of the bucket while a disk is away, or the bucket lacks a record.
 	awayPoll = 10 * time.Second
-	freshFor = 3 * time.Second
 	// syncTimeout bounds one round of requests to the bucket, and parallelRequests their number at one time.
 	syncTimeout      = 10 * time.Second
 	parallelRequests = 16
@@ -28,15 +28,17 @@ const (
 
 // Run follows the rings and the bucket until ctx ends.
 func (r *Register) Run(ctx context.Context) error {
-	r.mu.Lock()
-	r.runningSince, r.changedAt = time.Now(), time.Now() // the waits for the first read begin only now
-	r.mu.Unlock()
 	var background errgroup.Group
 	background.Go(func() error { r.followRings(ctx); return nil })
 	tick := time.NewTicker(lookPeriod)
 	defer tick.Stop()
 	for failing := false; ctx.Err() == nil; {
-		err := r.sync(ctx, r.isReadDue())
+		err := r.writeDue(ctx, false)
+		if r.isReadDue() {
+			err = errors.Join(err, r.read(ctx))
+			r.closeBuilt(ctx)
+			_ = r.writeDue(ctx, true) // it fails if another process writes the same object, and the next read finds that
+		}
 		if err != nil && !failing && ctx.Err() == nil {
 			r.log.Warn("cannot exchange the records of replicas with the bucket, retrying", "err", err)
 		}
@@ -55,110 +57,84 @@ func (r *Register) Run(ctx context.Context) error {
 
 // followRings does the work that must go on while the bucket hangs.
 func (r *Register) followRings(ctx context.Context) {
-	tick := time.NewTicker(lookPeriod)
-	defer tick.Stop()
-	for ctx.Err() == nil {
-		select {
-		case <-ctx.Done():
-		case <-tick.C:
-			v := r.cfg.View()
-			r.mu.Lock()
-			r.closeCopied(v, r.look(v))
-			r.mu.Unlock()
-		}
+	for clock.Sleep(ctx, lookPeriod) == nil {
+		v := r.cfg.View()
+		r.mu.Lock()
+		r.closeOrphans(v)
+		r.mu.Unlock()
 		r.saveFile()
 	}
+	r.saveFile()
 }
 
 func (r *Register) isReadDue() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	age := time.Since(r.readAt)
-	if r.readAfter < r.changes || (r.cfg.Poll > 0 && age >= r.cfg.Poll) {
+	if r.failure != nil || r.readAt.Before(r.changedAt) || (r.cfg.Poll > 0 && age >= r.cfg.Poll) {
 		return true
 	}
 	for _, rec := range r.records {
-		if !rec.awaySince.IsZero() && mayHold(&rec.Holder) &&
-			(age >= awayPoll || (age >= lookPeriod && time.Since(r.changedAt) < freshFor)) {
+		if age >= awayPoll && rec.isAway() && (mayHold(&rec.Holder) || !rec.isStored()) {
 			return true
 		}
 	}
 	return false
 }
 
-// sync writes the records that the bucket lacks, and reads the bucket if the caller asks for that.
-func (r *Register) sync(ctx context.Context, reads bool) error {
+// read learns the records that the bucket has at the time of the call, and removes those that have long been closed.
+func (r *Register) read(ctx context.Context) error {
+	called := time.Now()
 	ctx, cancel := context.WithTimeout(ctx, syncTimeout)
 	defer cancel()
-	if err := r.syncing.LockContext(ctx); err != nil {
+	if err := r.reading.LockContext(ctx); err != nil {
 		return err
 	}
-	defer r.syncing.Unlock()
-	err := r.writeDue(ctx, true)
-	r.announce(nil, false)
-	if reads {
-		if unread := r.readAll(ctx); unread != nil {
-			r.announce(unread, true)
-			return unread
-		}
-		r.announce(nil, false)
-		r.closeBuilt(ctx)
-	}
-	err = errors.Join(err, r.writeDue(ctx, false))
-	r.announce(err, true)
-	return err
-}
-
-// announce wakes the pushes and queries that wait for the bucket.
-func (r *Register) announce(err error, final bool) {
+	defer r.reading.Unlock()
 	r.mu.Lock()
-	defer r.mu.Unlock()
-	if final {
-		r.failure = err
-	}
-	close(r.synced)
-	r.synced = make(chan struct{})
-}
-
-// readAll learns the records in the bucket, and removes those that have long been closed.
-func (r *Register) readAll(ctx context.Context) error {
-	r.mu.Lock()
-	changes := r.changes
+	isShared, began := r.readAt.After(called), time.Now()
 	r.mu.Unlock()
-	found, err := list(ctx, r.cfg.Bucket)
-	if err != nil {
-		return err
+	if isShared {
+		return nil
 	}
+	found, err := list(ctx, r.cfg.Bucket)
 	var requests errgroup.Group
 	requests.SetLimit(parallelRequests)
 	for _, objects := range found {
 		requests.Go(func() error { return r.readDisk(ctx, objects) })
 	}
-	if err := requests.Wait(); err != nil {
-		return err
-	}
+	err = cmp.Or(err, requests.Wait())
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if err != nil {
+		if ctx.Err() == nil || time.Since(called) >= syncTimeout { // otherwise the caller has given up
+			r.failure = err
+		}
+		return err
+	}
 	for disk, rec := range r.records {
 		isRemoved := found[disk] == nil && (rec.objects != nil || rec.State == ringapi.HolderEmpty)
-		rec.objects = found[disk]
-		if isRemoved && !rec.own && !rec.serves && !mayHold(&rec.Holder) {
+		if rec.learnedAt.Before(began) || !rec.isStored() { // otherwise this process has written it meanwhile
+			rec.objects = found[disk]
+		}
+		if isRemoved && r.owners[disk] == nil && !r.counts(rec) {
 			delete(r.records, disk)
 		}
 	}
-	r.readAfter, r.readAt = changes, time.Now()
+	r.readAt, r.failure = began, nil
 	return nil
 }
 
 func (r *Register) readDisk(ctx context.Context, objects []object) error {
 	latest := objects[len(objects)-1]
-	h := ringapi.Holder{Disk: latest.disk, Version: latest.version, State: states[latest.state]}
-	if !mayHold(&h) && !latest.modified.IsZero() && time.Since(latest.modified) > keepClosed {
+	h := entry{Holder: ringapi.Holder{Disk: latest.disk, Version: latest.version, State: states[latest.state]}}
+	if !mayHold(&h.Holder) && !latest.modified.IsZero() && time.Since(latest.modified) > keepClosed {
 		r.remove(ctx, objects)
 	}
 	r.mu.Lock()
 	known := r.records[latest.disk]
-	isNews := known == nil || latest.compare(objectOf(&known.Holder)) > 0
+	// The ring entry of a disk lacks its count, which only its own process needs.
+	isNews := known == nil || latest.compare(objectOf(&known.Holder)) > 0 || (r.readAt.IsZero() && !latest.isClosed())
 	if known != nil {
 		h.Ring, h.Instance = known.Ring, known.Instance
 	}
@@ -198,32 +174,44 @@ func (rec *record) isStored() bool {
 	return latest.compare(objectOf(&rec.Holder)) >= 0 || (latest.isClosed() && rec.State == ringapi.HolderEmpty)
 }
 
-// writeDue writes the records that the bucket lacks, either of this process or of absent disks. The bucket lacks the
-// record of an absent disk if its replica has died while the bucket was down.
-func (r *Register) writeDue(ctx context.Context, own bool) error {
-	var requests errgroup.Group
-	requests.SetLimit(parallelRequests)
+// isAway reports whether no running replica will write the record of a disk. The caller holds mu.
+func (rec *record) isAway() bool { return rec.isDown || !mayHold(&rec.Holder) }
+
+// writeDue writes the records of this process that the bucket lacks. With ofOthers, it also writes the records that
+// their makers should have written by now, as after an outage of the bucket.
+func (r *Register) writeDue(ctx context.Context, ofOthers bool) error {
+	ctx, cancel := context.WithTimeout(ctx, syncTimeout)
+	defer cancel()
+	if err := r.writing.LockContext(ctx); err != nil {
+		return err
+	}
+	defer r.writing.Unlock()
 	var due []record
 	r.mu.Lock()
 	for _, rec := range r.records {
-		isKnown := r.readAfter == r.changes && (!rec.serves || rec.State != ringapi.HolderHolds)
-		if rec.own == own && (own || isKnown) && !rec.isStored() {
+		isOverdue := ofOthers && r.failure == nil && rec.isAway() && time.Since(rec.learnedAt) >= awayPoll/2
+		if (rec.isDue || isOverdue) && !rec.isStored() {
 			due = append(due, *rec)
 		}
 	}
 	r.mu.Unlock()
+	var requests errgroup.Group
+	requests.SetLimit(parallelRequests)
 	for i := range due {
 		requests.Go(func() error {
 			rec := &due[i]
-			if err := write(ctx, r.cfg.Bucket, &rec.Holder); err != nil {
-				return err
-			}
+			err := write(ctx, r.cfg.Bucket, &rec.entry)
 			r.mu.Lock()
-			r.records[rec.Disk].objects = []object{objectOf(&rec.Holder)}
+			if known := r.records[rec.Disk]; known != nil && err == nil {
+				known.objects = []object{objectOf(&rec.Holder)}
+			} else if known != nil && r.owners[rec.Disk] == nil && rec.Ring != ringapi.HeldByKafka {
+				known.isDue = false // another process may have written it, so a read comes first
+			}
 			r.mu.Unlock()
-			r.announce(nil, false)
-			r.remove(ctx, rec.objects)
-			return nil
+			if err == nil {
+				r.remove(ctx, rec.objects)
+			}
+			return err
 		})
 	}
 	return requests.Wait()
@@ -248,7 +236,7 @@ func (r *Register) closeBuilt(ctx context.Context) {
 	var waiting []ringapi.Holder
 	r.mu.Lock()
 	for _, rec := range r.records {
-		if rec.InKafka && mayHold(&rec.Holder) && !rec.own && !rec.awaySince.IsZero() {
+		if rec.InKafka && mayHold(&rec.Holder) && r.owners[rec.Disk] == nil && rec.isDown {
 			waiting = append(waiting, rec.Holder)
 		}
 	}

@@ -11,8 +11,7 @@ import (
 // Copying its share would take much longer than that. So the neighbours store the new spans of these tokens, but leave
 // the earlier ones in their debts, and decline to count them. The other owners count instead.
 //
-// No rule of [core.judge] depends on this choice. A link with a debt is not caught up, which only makes the rules
-// stricter.
+// [core.judge] does not depend on this choice, because a confirmation pays the debts for the tokens that it needs.
 
 // absence is an instance that has stopped taking spans, and may be back soon.
 type absence struct {
@@ -55,7 +54,7 @@ func (c *core) mayReturn(a absence, now time.Time) bool {
 // Without zones, only one instance may be absent.
 func (c *core) awaitsReturn(now time.Time) bool {
 	cfg := c.placed.ring.Config()
-	if len(c.absent) == 0 || cfg.ReplicationFactor < 2 || c.thin.copies > 0 {
+	if len(c.absent) == 0 || cfg.ReplicationFactor < 2 {
 		return false
 	}
 	zone := ""

@@ -57,14 +57,14 @@ func (c *core) surveyRequest(links []*link, now time.Time) *peerpb.SurveyRequest
 			since = min(since, int64(l.agreement.until))
 		}
 	}
-	if useful < surveyFrom || c.thin.copies > 0 { // only exchanges bring the evidence that ends thin spans
+	if useful < surveyFrom {
 		return nil
 	}
 	return &peerpb.SurveyRequest{Replica: c.id, Since: since, Roster: c.roster.hash}
 }
 
 // noteSurvey takes the response to a request that was sent at a time, and that named the hash of known.
-func (c *core) noteSurvey(response *peerpb.SurveyResponse, known roster, sent, now time.Time) *findings {
+func (c *core) noteSurvey(response *peerpb.SurveyResponse, known roster, sent time.Time) *findings {
 	if response.GetRoster() != known.hash {
 		known = roster{response.GetRoster(), make(map[string]*peerpb.Member, len(response.GetMembers()))}
 		for _, m := range response.GetMembers() {
@@ -72,7 +72,6 @@ func (c *core) noteSurvey(response *peerpb.SurveyResponse, known roster, sent, n
 		}
 	}
 	c.roster = known
-	c.noteMisplaced(response.GetMisplacedAge(), now)
 	f := &findings{
 		SurveyResponse: response, members: known.members, silent: map[string]bool{},
 		began: sent.Add(-time.Duration(response.GetAge())),
@@ -94,10 +93,10 @@ func (c *core) standing(l *link, f *findings) error {
 	switch {
 	case f.silent[l.id]:
 		return errUnreachable
-	case m == nil, peerTime(m.GetStarted()) != l.process.started, peerTime(m.GetComplete()) != l.process.diskSince:
+	case m == nil, peerTime(m.GetStarted()) != l.process.started, m.GetDisk() != l.process.disk:
 		return errUndecided // the agreement is with another process
-	case m.GetThin(), m.GetShards() != c.placed.Shards, c.placed.spread().differs(spreadOf(m.GetPlacement())):
-		return errUndecided // an exchange notes what that means for earlier placements
+	case m.GetShards() != c.placed.Shards, c.placed.spread().differs(spreadOf(m.GetPlacement())):
+		return errUndecided // its sums are of other spans
 	case a.until < peerTime(f.GetSince()), a.until <= peerTime(f.GetDifferences()[l.id]):
 		return errUndecided
 	case a.epoch != c.epoch && a.made >= peerTime(f.GetEarliest()):

@@ -16,7 +16,7 @@ func TestASurveyCoversBlocksOnlyUnderAnEarlierAgreement(t *testing.T) {
 		f := &findings{
 			SurveyResponse: &peerpb.SurveyResponse{Since: 1, Earliest: surveyed,
 				Blocks: map[string]*peerpb.BlockList{"b": {Ids: []string{"of-b"}}}},
-			members: map[string]*peerpb.Member{"b": c.introduce(time.Now()).GetMember()},
+			members: map[string]*peerpb.Member{"b": c.introduce().GetMember()},
 		}
 		err := c.vouch(l, f, &confirmation{tenant: "t", wanted: []ring.TokenRange{{Last: 1}}, epoch: c.epoch}, time.Now())
 		if err != nil || len(c.covered) != want {

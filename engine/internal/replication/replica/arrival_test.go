@@ -65,9 +65,13 @@ func (p *slowPush) store(id trace.ID) []recent.Arrival {
 	return arrivals
 }
 
-func (p *slowPush) compare()     { p.t.Helper(); p.must(p.a.Confirm(p.t.Context(), "t", nil)) }
+func (p *slowPush) compare() {
+	p.t.Helper()
+	p.must(p.a.confirmPatiently(p.t.Context(), &confirmation{tenant: "t", wanted: requested(nil), needsAll: true}))
+}
+
 func (p *slowPush) cut()         { p.t.Helper(); p.must(p.b.store.CutAll(p.t.Context())) }
-func (p *slowPush) acknowledge() { p.b.received("t", p.now(), p.arrivals, nil) }
+func (p *slowPush) acknowledge() { p.b.received("t", p.now(), p.arrivals) }
 
 func (p *slowPush) push(id trace.ID) {
 	p.t.Helper()

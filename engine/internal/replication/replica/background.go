@@ -126,6 +126,5 @@ func (r *Reconciler) isQuiet() bool {
 	hasWork := func(to *conn) bool {
 		return to.failed.Load() || to.link.hasDebt() || to.link.lacking || to.link.disagreement != nil
 	}
-	return now.Sub(r.core.changed).Abs() > quietAfter && r.core.thin.copies == 0 &&
-		!slices.ContainsFunc(r.connect(now), hasWork)
+	return now.Sub(r.core.changed).Abs() > quietAfter && !slices.ContainsFunc(r.connect(now), hasWork)
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"maps"
 	"slices"
 	"time"
 
@@ -32,59 +31,32 @@ func (r *Reconciler) checkView(q *query.Request) error {
 	return nil
 }
 
-// NoteDisk tells the replica the mark of its disk, see [query.Request]. Call it before the first request.
-func (r *Reconciler) NoteDisk(mark uint64) { r.disk = mark }
-
-// mayHold reports whether replicas of this role may hold recent spans for a request: this one or the querier knows that
-// they receive them, or they did so before the tenant moved to another write path.
+// mayHold reports whether replicas of this role may hold recent spans for a request.
 func (r *Reconciler) mayHold(q *query.Request) bool {
-	if q.Placement != nil && q.Placement.Receives {
-		return true
-	}
-	receives := decide(r, func(c *core, _ time.Time) bool { return c.receives(q.Tenant) })
-	return receives || slices.Contains(r.store.Tenants(), q.Tenant)
+	return q.Placement == nil || q.Placement.Receives || slices.Contains(r.store.Tenants(), q.Tenant)
 }
 
-// missingPushes returns an error if spans that distributors have pushed may be missing for a request.
-func (r *Reconciler) missingPushes(ctx context.Context, q *query.Request) error {
-	if q.Disk != 0 && r.disk != 0 && q.Disk != r.disk { // the earlier disk may have had spans of any tenant
-		return errOtherView
+// missingPushes returns an error if spans that distributors have pushed may be missing for a request. Otherwise it
+// returns [query.Response.Heard].
+func (r *Reconciler) missingPushes(ctx context.Context, q *query.Request) (heard []uint64, _ error) {
+	switch disk := r.disk.Load(); {
+	case disk == UncheckedDisk:
+		return nil, errStarting
+	case q.Disk != 0 && disk != 0 && q.Disk != disk: // the earlier disk may have had spans of any tenant
+		return nil, errOtherView
 	}
 	mayHold := r.mayHold(q)
 	if err := r.checkView(q); err != nil && (mayHold || r.cfg.Follower != nil) {
-		return err
+		return nil, err
 	}
-	if !mayHold {
-		return nil
+	if !mayHold || !q.Confirm {
+		return nil, nil
 	}
-	return r.check(ctx, q)
-}
-
-// scarceCopies returns [query.Response.FewestCopies] and [query.Response.SoleHolders]. A confirmation has taken both
-// into account already.
-func (r *Reconciler) scarceCopies(q *query.Request) (fewest int, soleHolders []string) {
-	if q.Confirm || !r.mayHold(q) {
-		return 0, nil
-	}
-	return r.FewestCopies(), slices.Sorted(maps.Keys(decide(r, (*core).soleHolders)))
-}
-
-// check returns an error if spans may be missing for a request: a replica confirms if the request requires it, and otherwise only
-// tells that it has lost its disk, or that the last copy of some spans may be out of reach.
-func (r *Reconciler) check(ctx context.Context, q *query.Request) error {
-	if q.Confirm {
-		tokens, _ := q.Tokens()
-		return r.explainShard(q, r.confirmFor(ctx, q.Tenant, tokens, q.MayDecline))
-	}
-	if err := r.checkDepartures(ctx, q.Tenant); err != nil {
-		return err
-	}
-	self, ok := r.cfg.Placement.Ring().InstanceByID(r.cfg.ID)
-	if !ok || r.store.CompleteSince().Unix() <= self.RegisteredTimestamp {
-		return nil
-	}
-	lostAt := r.store.CompleteSince()
-	return decide(r, func(c *core, now time.Time) error { return c.checkOwnLoss(lostAt, now) })
+	tokens, _ := q.Tokens()
+	f := &confirmation{tenant: q.Tenant, wanted: requested(tokens), mayDecline: q.MayDecline}
+	f.needsAll = q.Placement != nil && q.Placement.NeedsAll
+	err := r.confirmPatiently(ctx, f)
+	return f.heard, r.explainShard(q, err)
 }
 
 // explainShard replaces the error of a confirmation if its cause is that the querier knows another shard size. The
@@ -102,12 +74,6 @@ func (r *Reconciler) explainShard(q *query.Request, err error) error {
 	return err
 }
 
-// Confirm returns nil when this replica has every span of a tenant that was acknowledged before the call, of the traces with
-// these tokens (nil: all). Otherwise the error tells why it may have less.
-func (r *Reconciler) Confirm(ctx context.Context, tenantID string, tokens []ring.TokenRange) error {
-	return r.confirmFor(ctx, tenantID, tokens, false)
-}
-
 // declinedError says that this replica would have to copy many spans of some tokens first.
 type declinedError struct {
 	error
@@ -121,13 +87,12 @@ func decline(why error, tokens []ring.TokenRange) error {
 	return declinedError{error: why, tokens: slices.Clone(tokens)}
 }
 
-// confirmFor is Confirm. With mayDecline, it returns a [declinedError] instead of waiting for a large copy.
-func (r *Reconciler) confirmFor(
-	ctx context.Context, tenantID string, tokens []ring.TokenRange, mayDecline bool,
-) error {
-	deadline, wanted := time.Now().Add(confirmTimeout), requested(tokens)
+// confirmPatiently returns nil when this replica has every wanted span that the disks in f.heard had before the call,
+// and these disks are enough for its ring. With mayDecline, it returns a [declinedError] instead of waiting for a large
+// copy.
+func (r *Reconciler) confirmPatiently(ctx context.Context, f *confirmation) error {
+	deadline := time.Now().Add(confirmTimeout)
 	for attempt := uint64(1); ; attempt++ {
-		f := &confirmation{tenant: tenantID, tokens: tokens, wanted: wanted, mayDecline: mayDecline}
 		err := r.confirm(ctx, f)
 		if err == nil {
 			return nil
@@ -203,8 +168,8 @@ func (r *Reconciler) begin(f *confirmation) (now time.Time, _ error) {
 // counts a replica as equal only for a survey or an exchange that began after the query. The state of a link does not
 // tell that: the comparisons of every second change it meanwhile.
 //
-// Replicas that are slow, or that the coordinator has not reached, first count as unreachable. The rules of the core
-// hold whatever the reason for that is. Only if the rules then refuse does the query wait for these replicas.
+// Replicas that are slow, or that the coordinator has not reached, first count as unreachable. The rule
+// holds whatever the reason for that is. Only if it then refuses does the query wait for these replicas.
 func (r *Reconciler) confirm(ctx context.Context, f *confirmation) error {
 	since, err := r.begin(f)
 	if err != nil {
@@ -220,6 +185,9 @@ func (r *Reconciler) confirm(ctx context.Context, f *confirmation) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, confirmTimeout)
 	defer cancel()
+	if f.needsAll {
+		needed, reserve = append(needed, reserve...), nil
+	}
 	err = r.judgeWith(ctx, f, needed, since)
 	if err != nil && len(reserve) > 0 && ctx.Err() == nil {
 		return r.judgeWith(ctx, f, reserve, since)
@@ -264,17 +232,10 @@ func (r *Reconciler) sortOut(f *confirmation, found *findings) (needed, reserve 
 	return needed, reserve, nil
 }
 
-// respondingFor limits the wait for a replica that responds, if the quorum rules could do without that replica. It
-// leaves enough time to wait for a missing span and to copy it.
-//
-// The rules know only the ring of this replica. A distributor that has already learned of a new owner may store a span
-// on the new owner and on one former owner. Only the exchange with that former owner finds the span.
-const respondingFor = arrivalWait + 2*slowFrom
-
 // judgeWith adds the results of exchanges with some replicas to a confirmation, and returns the decision of the core.
 // If the exchanges take long, it does without the remaining ones as soon as the core allows that.
 func (r *Reconciler) judgeWith(ctx context.Context, f *confirmation, conns []*conn, since time.Time) error {
-	judge := func(c *core, now time.Time) error { return c.judge(f, now) }
+	judge := func(c *core, _ time.Time) error { return c.judge(f, r.disk.Load()) }
 	if len(conns) == 0 {
 		return decide(r, judge)
 	}
@@ -284,37 +245,23 @@ func (r *Reconciler) judgeWith(ctx context.Context, f *confirmation, conns []*co
 		from *conn
 		err  error
 	}
-	began, results := time.Now(), make(chan result, len(conns))
-	pending := make(map[*conn]int64, len(conns)) // each with its number of responses before the exchange
-	for _, to := range conns {
-		pending[to] = to.responses.Load()
-	}
+	results := make(chan result, len(conns))
 	go inGrowingWindow(ctx, conns, func(to *conn) error { return r.catchUp(ctx, to, since, f) },
 		func(to *conn, err error) { results <- result{to, err} })
 	tick := time.NewTicker(slowFrom)
 	defer tick.Stop()
-	for len(pending) > 0 {
+	for pending := len(conns); pending > 0; {
 		select {
 		case x := <-results:
 			f.results[x.from.link.id] = x.err
-			delete(pending, x.from)
+			pending--
 		case <-tick.C:
-			if (time.Since(began) >= respondingFor || !anyHasResponded(pending)) && decide(r, judge) == nil {
+			if !f.needsAll && decide(r, judge) == nil {
 				return nil
 			}
 		}
 	}
 	return decide(r, judge)
-}
-
-// anyHasResponded reports whether a replica has given more responses than are noted for it.
-func anyHasResponded(noted map[*conn]int64) bool {
-	for to, responses := range noted {
-		if to.responses.Load() > responses {
-			return true
-		}
-	}
-	return false
 }
 
 // catchUp returns nil when this replica has all wanted spans that another one had at a time.

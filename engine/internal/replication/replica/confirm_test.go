@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -12,15 +13,12 @@ import (
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
-// newTripleRing returns three replicas that each own every span. Nothing has changed for a long time.
+// newTripleRing returns three replicas that each own every span.
 func newTripleRing(t *testing.T) *movingRing {
 	m := newMovingRing(t, 0)
 	m.cfg.ReplicationFactor = 3
 	m.edit("a", func(*ring.Instance) {})
 	m.exchange()
-	for _, r := range m.directPeers {
-		r.core.left, r.core.changed = time.Time{}, time.Time{}
-	}
 	return m
 }
 
@@ -39,7 +37,6 @@ func TestAReplicaThatReturnsDuringAConfirmationIsNotEqual(t *testing.T) {
 	m.down = "bc"
 	m.exchange()
 	a := m.directPeers["a"]
-	a.core.changed = time.Time{}
 	m.called = func() { a.conns["b"].failed.Store(false) } // as an exchange does that still leaves out the latest spans
 	m.wantConfirm("b answers while d is compared", "b, c cannot be reached")
 }
@@ -52,38 +49,50 @@ func TestQuorumsOfEarlierRingsCount(t *testing.T) {
 	m.wantConfirm("one earlier owner is down", "<nil>")
 	m.down = "bc"
 	m.exchange()
-	m.wantConfirm("two are down", "b, c cannot be reached, and may have stored spans before the owners changed")
-	m.directPeers["a"].core.changed = time.Now().Add(-2 * time.Hour)
-	m.wantConfirm("their spans are in blocks", "<nil>")
+	m.wantConfirm("two are down", "b, c cannot be reached")
 }
 
-func TestAReplicaThatHasLeftCountsForTheQuorumsOfEarlierRings(t *testing.T) {
+func TestAConfirmationNamesTheDisksThatItHasHeard(t *testing.T) {
 	m := newTripleRing(t)
-	m.join("d", 1000, 0)
-	m.join("e", 2000, 0) // the owners of the lowest keys were a, b and c, and are d, e and a
-	m.exchange()
-	m.down = "c"
-	delete(m.desc.Instances, "b")
-	m.edit("a", func(*ring.Instance) {})
-	m.wantConfirm("one earlier owner has left, and one is down", "c cannot be reached, and may have the last copy")
-	m.down = ""
-	m.exchange()
-	m.down = "c"
-	m.wantConfirm("its spans were copied in between", "<nil>")
-}
-
-func TestAComparisonWithoutTheCopyDoesNotCoverALoss(t *testing.T) {
-	m := newTripleRing(t)
-	a := m.directPeers["a"]
-	a.core.left = time.Now()
-	to := a.conns["b"]
-	to.link.missing["t"] = 1
-	m.refuseKeys = errors.New("connection lost")
-	if err := a.refresh(t.Context(), to, time.Now(), 0, ""); !errors.Is(err, m.refuseKeys) {
-		t.Fatalf("got %v, want the error of the copy", err)
+	for n, id := range []string{"a", "b", "c"} {
+		m.directPeers[id].NoteDisk(uint64(0xa + n))
 	}
-	m.down, m.refuseKeys = "b", nil
-	m.wantConfirm("b failed between comparison and copy", "b cannot be reached, and the replicas of these tokens have changed")
+	for down, want := range map[string][]uint64{"": {0xa, 0xb, 0xc}, "b": {0xa, 0xc}} {
+		m.down = down
+		m.exchange()
+		got, err := m.directPeers["a"].missingPushes(t.Context(), &query.Request{Tenant: "t", Confirm: true})
+		if slices.Sort(got); err != nil || !slices.Equal(got, want) {
+			t.Errorf("while %q is down: got %x and %v, want %x", down, got, err, want)
+		}
+	}
+}
+
+func TestAllAreCompleteOnlyAfterEachHasCopiedFromEach(t *testing.T) {
+	m := newTripleRing(t)
+	a, since := m.directPeers["a"], time.Now()
+	expect := func(when string, want bool) {
+		t.Helper()
+		if got := a.AllAreComplete(t.Context(), since); got != want {
+			t.Errorf("%s: got %t, want %t", when, got, want)
+		}
+	}
+	expect("before a comparison", false)
+	m.down = "c"
+	m.exchange()
+	m.down = ""
+	expect("while c has not compared", false)
+	a.conns["b"].link.missing["t"], m.refuseKeys = 1, errors.New("connection lost")
+	for _, to := range a.reachable() {
+		_ = a.refresh(t.Context(), to, time.Now(), 0, "")
+	}
+	expect("after a comparison without the copy", false)
+	m.refuseKeys = nil
+	since = time.Now()
+	m.exchange()
+	since = since.Add(-time.Second) // a response counts from before its call
+	expect("after all have compared", true)
+	m.directPeers["b"].NoteDisk(7)
+	expect("while b is on another disk than the ring shows", false)
 }
 
 func TestAQuerierThatMissedAnUndoneChangeHasAnotherView(t *testing.T) {

@@ -27,8 +27,6 @@ type conn struct {
 	// latency is the shorter one of the last two response times, in ns.
 	latency, lastLatency atomic.Int64
 	failed               atomic.Bool // the last call failed
-	// responses counts the calls that have succeeded.
-	responses atomic.Int64
 	// suspect says that the peer has not responded while others did. Queries do without it until it responds again.
 	suspect atomic.Bool
 	pinged  atomic.Bool // a ping is on its way
@@ -102,9 +100,6 @@ func call[Request, Reply proto.Message](
 	defer cancel()
 	reply, err := f(peer.To(limited, to.link.id), *to.addr.Load(), req)
 	to.bytes.Add(float64(proto.Size(req) + proto.Size(reply)))
-	if err == nil {
-		to.responses.Add(1)
-	}
 	if err == nil || ctx.Err() == nil {
 		to.failed.Store(err != nil)
 		to.suspect.Store(false)

@@ -32,7 +32,7 @@ func (r *Reconciler) consult(ctx context.Context, tenantID string, maxAge time.D
 	if err != nil {
 		return nil, fmt.Errorf("the replicas could not be compared: %w", err)
 	}
-	f := decide(r, func(c *core, now time.Time) *findings { return c.noteSurvey(response, known, sent, now) })
+	f := decide(r, func(c *core, _ time.Time) *findings { return c.noteSurvey(response, known, sent) })
 	if self := f.members[r.cfg.ID]; self != nil && self.GetStarted() != r.digests.started {
 		return nil, nil // the survey has compared the last process, whose disk may be lost
 	}

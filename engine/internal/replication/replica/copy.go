@@ -237,7 +237,7 @@ func (r *Reconciler) fetchBatch(ctx context.Context, t *transfer, batch []uint64
 	if err != nil {
 		return nil, 0, err
 	}
-	r.received(t.tenant, r.cfg.Now(), arrivals, nil)
+	r.received(t.tenant, r.cfg.Now(), arrivals)
 	absent := setOf(batch)
 	if err := r.store.RemoveHeld(ctx, t.tenant, began, absent); err != nil {
 		return nil, 0, err

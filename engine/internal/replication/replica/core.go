@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/internal/storage/recent"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
@@ -28,40 +27,21 @@ type core struct {
 	epoch int64
 	links map[string]*link // by id of the replica
 
-	// left is when a replica last changed its tokens or lost its disk, and perhaps spans; or when quorums became larger.
-	// leftEpoch is the epoch after the last change that has set it.
-	left      time.Time
-	leftEpoch int64
-	gone      map[string]leaving // by ID; as left, for the replicas that have left the ring
-	moved     time.Time          // when keys last moved between replicas that stay in the ring
 	// changed is the time of the last change of the owners. The start counts as one, as earlier changes are unknown.
 	changed time.Time
-	// misplaced is when this replica last got a push by another shard size. disputed is the last time at which it knows
-	// any process to have used other shard sizes; it is never before misplaced.
-	misplaced, disputed time.Time
 
-	metPeers bool // this process has seen another replica
-
-	spread     spread // the last one that was known, also before the start
-	thin       thinSpans
-	former     []formerPaths
-	departures []departure
-	absent     map[string]absence     // by ID
-	restored   map[string]*checkpoint // by the last process, for the links that do not exist yet
-	roster     roster                 // of the last survey
-	covered    map[blockKey]coverage
-	uploads    uploads
+	absent   map[string]absence     // by ID
+	restored map[string]*checkpoint // by the last process, for the links that do not exist yet
+	roster   roster                 // of the last survey
+	covered  map[blockKey]coverage
+	uploads  uploads
 }
 
-// newCore returns the core of a replica whose disk is complete since a time, and has a note of the last process.
-func newCore(cfg *Config, completeSince time.Time, note recent.Placement) *core {
-	c := &core{
-		id: cfg.ID, blocksAfter: cfg.BlocksAfter, left: completeSince,
-		links: map[string]*link{}, covered: map[blockKey]coverage{}, share: &share{}, uploads: uploads{},
-		absent: map[string]absence{}, gone: map[string]leaving{}, restored: map[string]*checkpoint{},
-		spread: spread{note.Factor, note.ZoneAware}, thin: thinSpans{copies: note.FewestCopies},
+func newCore(cfg *Config) *core {
+	return &core{
+		id: cfg.ID, blocksAfter: cfg.BlocksAfter, links: map[string]*link{}, covered: map[blockKey]coverage{},
+		share: &share{}, uploads: uploads{}, absent: map[string]absence{}, restored: map[string]*checkpoint{},
 	}
-	return c
 }
 
 // others returns the other replicas whose spans queries need.
@@ -107,14 +87,21 @@ func (c *core) follow(placed snapshot, now time.Time) {
 		c.beginEpoch(newShards, now)
 	}
 	if newOwners {
-		c.followOwners(before.ring, now)
+		c.noteAbsences(before.ring, now)
 	}
-	if newShards { // the ring does not show which keys have new owners, so all count as moved
-		c.noteMove(now)
+	if newShards || (newOwners && before.ring != nil && moved(before.ring, placed.ring)) {
+		c.stopWaiting() // these keys will not come back
 	}
-	if before.ring != nil && before.Paths != placed.Paths {
-		c.former = append(c.former, formerPaths{before.Overrides, now})
-	}
+}
+
+// moved reports whether keys went from an instance that stays in the ring to others, apart from those that a new instance
+// takes: tokens were moved, an instance became read-only or writable, or zones are now used or ignored.
+func moved(before, now *ring.Ring) bool {
+	return slices.ContainsFunc(before.Instances(), func(old ring.Instance) bool {
+		i, ok := now.InstanceByID(old.ID)
+		return ok && (i.ReadOnly != old.ReadOnly || (len(old.Tokens) > 0 && !slices.Equal(i.Tokens, old.Tokens)) ||
+			before.Config().ZoneAwareness != now.Config().ZoneAwareness)
+	})
 }
 
 // beginEpoch counts a change of the owners, and adds the tokens that this replica has gained to the debts.
@@ -133,45 +120,9 @@ func (c *core) beginEpoch(newShards bool, now time.Time) {
 	}
 }
 
-// followOwners notes that the ring has other owners than before, which is nil at the start.
-func (c *core) followOwners(before *ring.Ring, now time.Time) {
-	current := c.placed.ring
-	c.metPeers = c.metPeers || len(current.Instances()) > 1
-	if before != nil {
-		c.noteDepartures(before, now) // before followSpread, because the former spread has placed their spans
-	}
-	c.noteAbsences(before, now)
-	c.followSpread(now)
-	if before == nil {
-		return
-	}
-	if moved(before, current) {
-		c.noteMove(now)
-	}
-	c.noteLeavings(before, now)
-	if changedTokens(before, current) || before.Config().ReplicationFactor < current.Config().ReplicationFactor {
-		c.left, c.leftEpoch = now, c.epoch
-	}
-}
-
-// formerPaths has the write paths until a time.
-type formerPaths struct {
-	Overrides
-	until time.Time
-}
-
-// receives reports whether distributors send the spans of a tenant to replicas of this role, or did so lately.
-func (c *core) receives(tenantID string) bool {
-	return c.placed.receives(tenantID) ||
-		slices.ContainsFunc(c.former, func(f formerPaths) bool { return f.receives(tenantID) })
-}
-
 // expire forgets what no longer matters.
 func (c *core) expire(now time.Time) {
-	c.former = slices.DeleteFunc(c.former, func(f formerPaths) bool { return now.Sub(f.until) > c.blocksAfter })
 	// That only limits the memory: the blocks have long been merged, and would stay covered.
 	maps.DeleteFunc(c.covered, func(_ blockKey, x coverage) bool { return now.Sub(x.noted).Abs() > c.blocksAfter })
-	maps.DeleteFunc(c.gone, func(_ string, g leaving) bool { return now.Sub(g.at) > c.blocksAfter })
 	maps.DeleteFunc(c.absent, func(_ string, a absence) bool { return !c.mayReturn(a, now) })
-	c.endThin(now)
 }

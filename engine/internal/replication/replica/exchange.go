@@ -86,7 +86,7 @@ func (c *core) begin(l *link, g goal, now time.Time) *exchange {
 	}
 	req := &peerpb.DigestRequest{
 		Replica: c.id, Since: int64(l.cursor), Owners: c.share.owners, Shards: c.placed.Shards,
-		Placement: c.placed.spread().message(), WantsCompleteAge: c.thin.copies > 0,
+		Placement: c.placed.spread().message(),
 	}
 	if _, lacks := l.missing[g.tenant]; !lacks && l.cursor != 0 { // invariant 7
 		req.BlocksOf = g.tenant
@@ -177,7 +177,7 @@ func (c *core) noteComparison(x *exchange, o outcome, now time.Time) {
 	if !x.hadDebt { // a backfill that ends during the call may not have copied these blocks
 		c.cover(x.share, x.tenant, d.GetBlocks(), now)
 	}
-	c.notePlacement(x, d, now)
+	c.notePlacement(x, d)
 	if l.disagreement == nil && d.GetShards() == x.share.shards {
 		x.agreedAt = theirNow
 	}
@@ -208,8 +208,8 @@ func (c *core) noteComparison(x *exchange, o outcome, now time.Time) {
 	l.cursor = next
 }
 
-// notePlacement notes how the other replica places spans, and which other placements it has seen in use.
-func (c *core) notePlacement(x *exchange, d *peerpb.DigestResponse, now time.Time) {
+// notePlacement notes how the other replica places spans.
+func (c *core) notePlacement(x *exchange, d *peerpb.DigestResponse) {
 	l, ours, theirs := x.link, x.share.placed.spread(), spreadOf(d.GetPlacement())
 	switch {
 	case ours.differs(theirs):
@@ -218,26 +218,6 @@ func (c *core) notePlacement(x *exchange, d *peerpb.DigestResponse, now time.Tim
 		l.disagreement = errOwners
 	default:
 		l.disagreement = nil
-	}
-	if d.GetShards() != 0 && d.GetShards() != x.share.shards {
-		c.disputed = now
-	}
-	c.noteMisplaced(d.GetMisplacedAge(), now)
-	// The moment of the response lies between began and now. Each of these takes the one that promises less.
-	if age := d.GetCompleteAge(); age > 0 && l.disagreement == nil {
-		l.hasAllUntil = x.began.Add(-time.Duration(age))
-	}
-	if copies := int(d.GetThinCopies()); copies > 0 {
-		c.noteThin(copies, now.Add(time.Duration(d.GetThinFor())))
-	}
-	c.noteWriter(theirs, now)
-	c.endThin(now)
-}
-
-// noteMisplaced notes how long ago another replica got a push by another shard size; 0 is never.
-func (c *core) noteMisplaced(age int64, now time.Time) {
-	if age > 0 {
-		c.disputed = later(c.disputed, now.Add(-time.Duration(age)))
 	}
 }
 
@@ -254,10 +234,6 @@ func ageOf(at, now time.Time) int64 {
 func (c *core) describe(req *peerpb.DigestRequest, d *peerpb.DigestResponse, now time.Time) (since int64) {
 	ours := c.placed.spread()
 	d.Owners, d.Shards, d.Placement = c.share.owners, c.placed.Shards, ours.message()
-	d.MisplacedAge = ageOf(c.misplaced, now)
-	if c.thin.copies > 0 && !c.thin.until.IsZero() {
-		d.ThinCopies, d.ThinFor = uint32(c.thin.copies), int64(c.thin.until.Sub(now))
-	}
 	if req.GetWantsCompleteAge() {
 		d.CompleteAge = ageOf(c.completeUntil(now), now)
 	}
@@ -271,16 +247,12 @@ func (c *core) describe(req *peerpb.DigestRequest, d *peerpb.DigestResponse, now
 // noteProcess notes what a response says about the peer's process and disk.
 func (c *core) noteProcess(x *exchange, d *peerpb.DigestResponse, now time.Time) {
 	l, before := x.link, x.link.process
-	p := peerProcess{started: peerTime(d.GetStarted()), diskSince: peerTime(d.GetComplete())}
+	p := peerProcess{started: peerTime(d.GetStarted()), disk: d.GetDisk()}
 	p.ahead = time.Duration(d.GetNow() - now.UnixNano())
-	p.keptSince = p.diskSince.here(p.ahead)
+	p.keptSince = peerTime(d.GetComplete()).here(p.ahead)
 	l.process = p
-	if p.started != before.started || p.diskSince != before.diskSince {
+	if p.started != before.started {
 		l.agreement = agreement{}
-	}
-	// An instance that joins with an empty disk has lost no span.
-	if i, ok := c.placed.ring.InstanceByID(l.id); ok && d.GetComplete()/int64(time.Second) > i.RegisteredTimestamp {
-		c.left = later(c.left, p.keptSince)
 	}
 	if from := l.debt.from; from != nil && !p.continues(from.started, from.cursor) {
 		l.debt.from = nil

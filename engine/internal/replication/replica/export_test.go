@@ -21,15 +21,22 @@ func NewReconciler(cfg Config, store Store, peers Peers) *Reconciler {
 func (r *Reconciler) Run(ctx context.Context) { r.reconcile(ctx) }
 
 // Received counts spans that a push has stored.
-func (r *Reconciler) Received(tenantID string, at time.Time, arrivals []recent.Arrival, by *query.Placement) {
-	r.received(tenantID, at, arrivals, by)
+func (r *Reconciler) Received(tenantID string, at time.Time, arrivals []recent.Arrival) {
+	r.received(tenantID, at, arrivals)
 }
 
-// Check is missingPushes and scarceCopies.
-func (r *Reconciler) Check(ctx context.Context, q *query.Request) (fewest int, soleHolders []string, missing error) {
-	missing = r.missingPushes(ctx, q)
-	fewest, soleHolders = r.scarceCopies(q)
-	return fewest, soleHolders, missing
+// Check is missingPushes.
+func (r *Reconciler) Check(ctx context.Context, q *query.Request) (heard []uint64, missing error) {
+	return r.missingPushes(ctx, q)
+}
+
+// Confirm confirms some tokens of a tenant (nil: all), and may not decline them.
+func (r *Reconciler) Confirm(ctx context.Context, tenantID string, tokens []ring.TokenRange) error {
+	return r.confirmFor(ctx, tenantID, tokens, false)
+}
+
+func (r *Reconciler) confirmFor(ctx context.Context, tenantID string, tokens []ring.TokenRange, mayDecline bool) error {
+	return r.confirmPatiently(ctx, &confirmation{tenant: tenantID, wanted: requested(tokens), mayDecline: mayDecline})
 }
 
 // Covered returns the scope of each covered block, see [coverage].

@@ -173,7 +173,7 @@ func (f *fleet) push(spans int, lateZone string) (rest func()) {
 		for _, i := range f.owners(x) {
 			store := func() {
 				arrivals, _ := f.members[i.ID].store.add(x)
-				f.members[i.ID].process.Load().Received(simTenant, received, arrivals, nil)
+				f.members[i.ID].process.Load().Received(simTenant, received, arrivals)
 			}
 			if i.Zone == lateZone {
 				late = append(late, store)

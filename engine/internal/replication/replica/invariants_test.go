@@ -64,8 +64,8 @@ func (c *core) agreedTokens(l *link, tenantID string, peer *Reconciler) []ring.T
 func (l *link) check(now time.Time, exchanging bool) error {
 	d, compared, caughtUp := &l.debt, l.compared.at, l.caughtUp.at
 	switch {
-	case d.paid < 0 || d.paid > d.changes || d.lastMove < 1 || d.lastMove > d.changes:
-		return fmt.Errorf("invariant 1: %d changes, paid at %d, last move at %d", d.changes, d.paid, d.lastMove)
+	case d.paid < 0 || d.paid > d.changes:
+		return fmt.Errorf("invariant 1: %d changes, paid at %d", d.changes, d.paid)
 	case !l.hasDebt() && (len(d.gained) > 0 || len(d.done) > 0):
 		return fmt.Errorf("invariant 2: %v were gained and %v done, and no backfill is due", d.gained, d.done)
 	case l.cursor == 0 && (compared != 0 || caughtUp != 0 || len(l.missing) > 0):

@@ -46,14 +46,13 @@ type link struct {
 	agreement agreement
 	// disagreement is set if the peer knew other owners at the last comparison. It wraps errOwners.
 	disagreement error
-	hasAllUntil  time.Time // the peer's last core.completeUntil
 }
 
 // peerProcess describes the peer as of its last response.
 type peerProcess struct {
 	started   peerTime
-	diskSince peerTime      // its Store.CompleteSince
-	keptSince time.Time     // the same by the clock of this replica
+	disk      uint64        // see [Reconciler.NoteDisk]
+	keptSince time.Time     // its Store.CompleteSince, by the clock of this replica
 	ahead     time.Duration // its clock of this replica's
 }
 
@@ -66,10 +65,10 @@ type mark struct {
 // debt has the tokens whose earlier spans this replica has yet to copy from the peer.
 type debt struct {
 	// changes counts the changes of the owners, any of which may change the shard of a tenant. paid is its value at the
-	// end of the last backfill, and lastMove at the last change that moved keys.
+	// end of the last backfill.
 	//
-	// Invariant 1: 0 <= paid <= changes and 1 <= lastMove <= changes. A new link counts as a change and as a move.
-	changes, paid, lastMove int
+	// Invariant 1: 0 <= paid <= changes. A new link counts as a change.
+	changes, paid int
 	// gained has the tokens of the whole ring that this replica has gained since the last backfill.
 	//
 	// Invariant 2: gained and done are empty if paid == changes. No range is forgotten before its spans are copied.
@@ -100,18 +99,11 @@ type agreement struct {
 }
 
 func newLink(id string, owned []ring.TokenRange, from *checkpoint) *link {
-	return &link{id: id, missing: map[string]peerTime{}, debt: debt{changes: 1, lastMove: 1, gained: owned, from: from}}
+	return &link{id: id, missing: map[string]peerTime{}, debt: debt{changes: 1, gained: owned, from: from}}
 }
 
 // hasDebt reports whether the peer may have spans of keys that this replica has gained.
 func (l *link) hasDebt() bool { return l.debt.paid < l.debt.changes }
-
-// isCaughtUpAfter reports whether this replica has all that the peer had after an event. The time alone cannot tell: if
-// the clock went back in between, a comparison before the event has the later date. Nor can the epoch alone, because a
-// periodic comparison leaves out the last moments.
-func (l *link) isCaughtUpAfter(at time.Time, epoch int64) bool {
-	return l != nil && l.caughtUp.epoch >= epoch && l.caughtUp.at >= own(at)
-}
 
 // ownersChanged begins a new epoch, in which this replica has gained some tokens. What was done for a tenant stays done
 // if keeps says that the ring shows all tokens that the tenant has gained.

@@ -3,7 +3,6 @@ package replica
 import (
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
 	"math/rand/v2"
 	"strings"
@@ -130,24 +129,4 @@ func TestShardsFollowMovedTokens(t *testing.T) {
 			t.Fatalf("step %d: the shard has %d spans and %v, want %d", step, len(keys), err, step+1)
 		}
 	}
-}
-
-func TestAFormerOwnerIsNeededUntilItIsCopied(t *testing.T) {
-	m := newMovingRing(t, 0)
-	check := func(when, want string) {
-		t.Helper()
-		m.exchange()
-		equal := map[string]bool{"b": true, "c": true, "a": m.down != "a"}
-		if err := m.directPeers["b"].core.checkFormerOwners(equal, time.Now()); !strings.Contains(fmt.Sprint(err), want) {
-			t.Errorf("%s: got %v, want %s", when, err, want)
-		}
-	}
-	m.down = "a"
-	m.edit("a", func(i *ring.Instance) { i.ReadOnly = true })
-	check("it failed before its spans were copied", "a cannot be reached, and keys have moved")
-	m.down = ""
-	check("it is back", "<nil>")
-	m.down = "a"
-	m.edit("c", func(i *ring.Instance) { i.State = ring.Leaving })
-	check("it failed afterwards, and the ring changed in another way", "<nil>")
 }

@@ -15,7 +15,6 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/node/peer"
 	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
-	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
 	"github.com/ringctl/ringctl/engine/internal/storage/recent"
 	"github.com/ringctl/ringctl/internal/spans/trace"
@@ -36,8 +35,6 @@ type Store interface {
 	UploadedBlocks() []*block.Meta
 
 	// These keep notes for the next process.
-	LoadPlacement() recent.Placement
-	SavePlacement(recent.Placement) error
 	LoadProgress() json.RawMessage
 	SaveProgress(json.RawMessage) error
 }
@@ -105,7 +102,8 @@ type Reconciler struct {
 	digests *digests
 	log     *slog.Logger
 	m       *counters
-	disk    uint64 // see NoteDisk
+	disk    atomic.Uint64 // see NoteDisk
+	record  Record        // may be nil
 	// bulk holds one value while many spans are copied. Several replicas have them, and one transfer is enough.
 	bulk chan struct{}
 	// turns do the same for smaller copies, by the hash of the tenant.
@@ -114,8 +112,6 @@ type Reconciler struct {
 	// life ends with reconcile. It bounds the work that outlasts its caller.
 	life context.Context
 	end  context.CancelFunc
-	// saved is in the store. Only reconcile uses it.
-	saved recent.Placement
 
 	coordinator coordinator
 	calm        atomic.Bool // as the last survey of all tenants has found the ring
@@ -128,8 +124,7 @@ type Reconciler struct {
 
 func newReconciler(cfg Config, store Store, peers Peers, log *slog.Logger, reg prometheus.Registerer) *Reconciler {
 	r := &Reconciler{cfg: cfg, store: store, peers: peers, log: log, conns: map[string]*conn{}}
-	r.saved = store.LoadPlacement()
-	r.digests, r.core = newDigests(cfg.ID, cfg.Now), newCore(&cfg, store.CompleteSince(), r.saved)
+	r.digests, r.core = newDigests(cfg.ID, cfg.Now), newCore(&cfg)
 	r.m, r.bulk = newMetrics(reg, r.peersAhead, r.Recovery), make(chan struct{}, 1)
 	r.coordinator.lanes = map[string]*lane{}
 	r.life, r.end = context.WithCancel(context.Background())
@@ -167,20 +162,11 @@ func decide[T any](r *Reconciler, f func(c *core, now time.Time) T) T {
 	return f(r.core, now)
 }
 
-// tidy lets the core forget what has expired, and saves what the next process must know.
+// tidy lets the core forget what has expired.
 func (r *Reconciler) tidy() {
 	now := r.lock()
+	defer r.mu.Unlock()
 	r.core.expire(now)
-	note, known := r.core.note()
-	r.mu.Unlock()
-	if !known || note == r.saved {
-		return
-	}
-	if err := r.store.SavePlacement(note); err != nil { // a full disk is reported by the store
-		r.log.Debug("placement not saved", "err", err)
-		return
-	}
-	r.saved = note
 }
 
 // reachable returns the connections to the healthy replicas.
@@ -303,18 +289,11 @@ func (r *Reconciler) takeBackfillStep(ctx context.Context, to *conn, b *backfill
 	r.core.advanceBackfill(b, o)
 }
 
-// received counts spans that a push has stored, and notes by which settings the distributor has placed them. It must
-// return before the push is acknowledged.
-func (r *Reconciler) received(tenantID string, at time.Time, arrivals []recent.Arrival, by *query.Placement) {
+// received counts spans that a push or a copy has stored. It must return before a push is acknowledged.
+func (r *Reconciler) received(tenantID string, at time.Time, arrivals []recent.Arrival) {
 	placed := r.cfg.snapshot()
 	r.digests.add(&placed, tenantID, at, arrivals)
-	if by == nil {
-		return
-	}
-	theirs, otherShard := spread{by.Factor, by.ZoneAware}, max(by.ShardSize, 0) != placed.shardSize(tenantID)
-	if otherShard || theirs.differs(placed.spread()) { // the usual push takes no lock
-		now := r.lock()
-		defer r.mu.Unlock()
-		r.core.notePush(theirs, otherShard, now)
+	if r.record != nil {
+		r.record.NoteArrival()
 	}
 }

@@ -1,51 +1,34 @@
 package replica
 
 import (
+	"cmp"
 	"context"
 	"math"
-	"slices"
-	"sync"
-	"sync/atomic"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
-// Redundancy counts the disks that have the spans of a replica. It is zero while the replica is not in its ring.
+// Redundancy describes the place of a replica in its ring. It is zero while the replica is not in the ring.
 type Redundancy struct {
-	// Copies is the lowest number of replicas that have an acknowledged span. Owners is their number once the replicas
-	// have compared their spans.
-	Copies, Owners int
-	// ZoneAware says that the copies of each span are in different zones.
-	ZoneAware bool
-	// CompleteUntil is a time until which this replica has its share of the spans of all others. It may be zero.
-	CompleteUntil time.Time
+	ringapi.Spread
 	// KeysPercent computes the share of all keys that this replica owns, rounded up.
 	KeysPercent func() int
 }
 
 // Redundancy returns the redundancy of this moment.
-func (r *Reconciler) Redundancy() Redundancy { return decide(r, (*core).redundancy) }
-
-func (c *core) redundancy(now time.Time) Redundancy {
-	members := c.placed.ring.Undrained()
-	if _, ok := members.InstanceByID(c.id); !ok {
-		return Redundancy{}
-	}
-	cfg, places, tokens := members.Config(), len(members.Instances()), c.share.tokens
-	if cfg.ZoneAwareness && !slices.Contains(members.Zones(), "") {
-		places = len(members.Zones())
-	}
-	r := Redundancy{
-		Owners: max(1, min(cfg.ReplicationFactor, places)), ZoneAware: cfg.ZoneAwareness, CompleteUntil: c.completeUntil(now),
-		KeysPercent: func() int { return percentOf(tokens) },
-	}
-	r.Copies = min(members.Need(cfg.ReplicationFactor), r.Owners)
-	if c.thin.copies > 0 {
-		r.Copies, r.ZoneAware = min(r.Copies, c.thin.copies), false
-	}
-	return r
+func (r *Reconciler) Redundancy() Redundancy {
+	return decide(r, func(c *core, _ time.Time) Redundancy {
+		if _, ok := c.placed.ring.InstanceByID(c.id); !ok {
+			return Redundancy{}
+		}
+		tokens := c.share.tokens
+		return Redundancy{ringapi.SpreadIn(c.placed.ring), func() int { return percentOf(tokens) }}
+	})
 }
 
 func percentOf(tokens []ring.TokenRange) int {
@@ -56,37 +39,64 @@ func percentOf(tokens []ring.TokenRange) int {
 	return int(math.Ceil(100 * keys / (1 << 32)))
 }
 
-// completeWithin is the age up to which a comparison shows that a replica does not lag. It exceeds quietPeriod.
-const completeWithin = 5 * time.Second
-
-// OthersAreComplete asks all other replicas, and reports whether each has lately had its share of all spans.
-func (r *Reconciler) OthersAreComplete(ctx context.Context) bool {
-	others := decide(r, func(c *core, _ time.Time) int { return len(slices.Collect(c.others)) })
-	var complete atomic.Int64
-	var wg sync.WaitGroup
-	for _, to := range r.reachable() {
-		wg.Go(func() {
-			req := &peerpb.DigestRequest{Role: r.cfg.Role, Replica: r.cfg.ID, WantsCompleteAge: true}
-			d, err := call(ctx, to, digestTimeout, r.peers.Digest, req)
-			if age := time.Duration(d.GetCompleteAge()); err == nil && age > 0 && age < completeWithin {
-				complete.Add(1)
-			}
-		})
+// completeUntil returns a time until which this replica has the spans that it owns from all others; zero if it has not
+// copied from each of them in this epoch.
+func (c *core) completeUntil(now time.Time) time.Time {
+	until := own(now)
+	for i := range c.others {
+		l := c.links[i.ID]
+		if l == nil || l.hasDebt() || l.caughtUp.epoch != c.epoch {
+			return time.Time{}
+		}
+		until = min(until, l.caughtUp.at)
 	}
-	wg.Wait()
-	return complete.Load() == int64(others)
+	return until.time()
 }
 
-// NoteAbsent tells this replica of an instance that has left with spans, perhaps before this process has started. Its
-// former partners may then have the last copy of a span, so queries need them until this replica has copied from them.
-func (r *Reconciler) NoteAbsent(id, zone string) {
-	now := r.lock()
+// AllAreComplete asks all replicas, and reports whether each span that any of them had at a time is on all its owners.
+//
+// They must all place spans alike, and be on the disks that the ring shows. Otherwise a span could be on a disk that
+// this process takes for present, and on no other.
+func (r *Reconciler) AllAreComplete(ctx context.Context, since time.Time) bool {
+	began := r.lock()
+	c := r.core
+	ours, conns, disks := c.share, r.connect(began), map[string]uint64{}
+	for i := range c.others {
+		disks[i.ID] = ringapi.MarkOf(i)
+	}
+	isComplete := c.completeUntil(began).After(since) && len(conns) == len(disks)
+	r.mu.Unlock()
+	if !isComplete {
+		return false
+	}
+	var calls errgroup.Group
+	for _, to := range conns {
+		calls.Go(func() error {
+			req := &peerpb.DigestRequest{Role: r.cfg.Role, Replica: r.cfg.ID, WantsCompleteAge: true}
+			d, err := call(ctx, to, digestTimeout, r.peers.Digest, req)
+			age, disk := time.Duration(d.GetCompleteAge()), disks[to.link.id]
+			agrees := d.GetOwners() == ours.owners && d.GetShards() == ours.shards && cmp.Or(d.GetDisk(), disk) == disk &&
+				!ours.placed.spread().differs(spreadOf(d.GetPlacement()))
+			if err == nil && (!agrees || age <= 0 || !began.Add(-age).After(since)) {
+				return errCopying
+			}
+			return err
+		})
+	}
+	return calls.Wait() == nil
+}
+
+// Uncopied returns the other replicas whose spans this one has not copied since the last change of the owners.
+func (r *Reconciler) Uncopied() (ids []string) {
+	r.lock()
 	defer r.mu.Unlock()
 	c := r.core
-	if _, witnessed := c.gone[id]; !witnessed {
-		c.gone[id] = leaving{id: id, zone: zone, at: now, epoch: c.epoch}
-		c.departures = append(c.departures, departure{id: id, zone: zone, at: now, epoch: c.epoch})
+	for i := range c.others {
+		if l := c.links[i.ID]; l == nil || l.caughtUp.epoch != c.epoch || l.hasDebt() || l.disagreement != nil {
+			ids = append(ids, i.ID)
+		}
 	}
+	return ids
 }
 
 // CopyAbsentShares ends the wait for the instances that have left, because a new disk has replaced them.

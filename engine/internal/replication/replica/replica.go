@@ -21,9 +21,10 @@
 //
 // # When the placement changes
 //
-// The ring, the replication factor, zone awareness, shard sizes and write paths are read together, as one snapshot
-// (snapshot.go). The decisions are made by a core without locks or calls (core.go), which confirms a query only if the
-// placement stayed the same meanwhile, and if it can account for the placements that were in use before (judge.go).
+// The ring, the replication factor, zone awareness and shard sizes are read together, as one snapshot (snapshot.go). The
+// decisions are made by a core without locks or calls (core.go), which confirms a query only if the placement stayed
+// the same meanwhile. It knows nothing about earlier placements. It copies from every other replica whatever that has of
+// its tokens, and reports which disks it has heard (judge.go). Package register says whether these are enough.
 package replica
 
 import (
@@ -96,14 +97,17 @@ func (r *Replica) Push(
 	var err error
 	*buf, err = r.store.PushArrivals(ctx, tenantID, otlp, (*buf)[:0])
 	if len(*buf) > 0 {
-		r.received(tenantID, received, *buf, by)
+		r.received(tenantID, received, *buf)
+		if unfenced := r.admit(ctx, by); unfenced != nil {
+			return unfenced
+		}
 	}
 	return peer.PushError(err)
 }
 
 // Query evaluates a request over the recent spans, and over the recent blocks that it names.
 func (r *Replica) Query(ctx context.Context, q *query.Request) (*query.Response, error) {
-	missing := r.missing(ctx, q)
+	heard, missing := r.missing(ctx, q)
 	if givesNoResult(q, missing) {
 		response := q.EmptyResponse()
 		refuse(response, missing)
@@ -113,7 +117,6 @@ func (r *Replica) Query(ctx context.Context, q *query.Request) (*query.Response,
 	if q.Confirm && r.mayHold(q) { // before the snapshot, which must have what is covered
 		recentBlocks = r.ownInstead(q, func(id block.ID) bool { return r.store.Block(q.Tenant, id) != nil })
 	}
-	fewest, soleHolders := r.scarceCopies(q) // before the snapshot, which must have the copies that end them
 	held := r.Sources(q)
 	holds := len(held) > 0
 	var own []block.ID
@@ -126,7 +129,7 @@ func (r *Replica) Query(ctx context.Context, q *query.Request) (*query.Response,
 	if err != nil {
 		return response, err
 	}
-	response.Holds, response.OwnBlocks, response.FewestCopies, response.SoleHolders = holds, own, fewest, soleHolders
+	response.Holds, response.OwnBlocks, response.Heard = holds, own, heard
 	response.Late = executor.LateInRecentData(ctx, q, held)
 	if r.cfg.Follower != nil {
 		response.MaxListAge = r.cfg.Follower.MaxListAge()
@@ -153,23 +156,17 @@ func refuse(response *query.Response, why error) {
 	}
 }
 
-// missing returns an error if acknowledged spans may be missing here.
-func (r *Replica) missing(ctx context.Context, q *query.Request) error {
+// missing returns an error if acknowledged spans may be missing here. Otherwise it returns [query.Response.Heard].
+func (r *Replica) missing(ctx context.Context, q *query.Request) (heard []uint64, err error) {
 	if r.cfg.Excluded != nil {
 		if err := r.cfg.Excluded(ctx); err != nil {
-			return err
+			return nil, err
 		}
 	}
-	if err := r.missingPushes(ctx, q); err != nil {
-		return err
+	if heard, err = r.missingPushes(ctx, q); err == nil && r.cfg.Follower != nil {
+		err = r.cfg.Follower.Confirm(ctx, q.Tenant)
 	}
-	if q.Confirm && r.store.HasOutdated(q.Tenant) {
-		return recent.ErrOutdated
-	}
-	if r.cfg.Follower != nil {
-		return r.cfg.Follower.Confirm(ctx, q.Tenant)
-	}
-	return nil
+	return heard, err
 }
 
 // Sources returns the recent spans that a request covers.

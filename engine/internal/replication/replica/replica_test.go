@@ -2,7 +2,6 @@ package replica
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"testing"
@@ -12,7 +11,6 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/engine/internal/query/metrics"
 	"github.com/ringctl/ringctl/engine/internal/query/querytest"
-	"github.com/ringctl/ringctl/engine/internal/storage/block"
 	"github.com/ringctl/ringctl/engine/internal/storage/recent"
 	"github.com/ringctl/ringctl/engine/internal/support/gap"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
@@ -192,44 +190,4 @@ func TestTokenSets(t *testing.T) {
 			t.Errorf("subtract(%v, %v) = %v", tt.a, tt.b, got)
 		}
 	}
-}
-
-// A replica that was down for an hour has spans whose copies are in old blocks by now. It neither counts nor shares them
-// until queriers read them from the bucket, where the copies meet.
-func TestLongOutage(t *testing.T) {
-	r := open(t, 1, "a")["a"]
-	var later time.Duration
-	cfg := recent.Config{Dir: t.TempDir(), Now: func() time.Time { return time.Now().Add(later) },
-		Upload: func(context.Context, string, string, *block.Meta) error { return nil }}
-	restart := func(after time.Duration) {
-		later += after
-		closeErr := r.store.Close()
-		store, err := recent.Open(cfg, r.log, nil)
-		if err = errors.Join(closeErr, err); err != nil {
-			t.Fatal(err)
-		}
-		r = New(r.cfg, store, nil, nil, r.log, nil)
-	}
-	expect := func(when string, want error) {
-		t.Helper()
-		_, err := r.Keys(t.Context(), &peerpb.KeysRequest{Tenant: "t", Parts: 1})
-		if missing := r.missing(t.Context(), &query.Request{Tenant: "t", Confirm: true}); !errors.Is(err, want) || !errors.Is(missing, want) {
-			t.Errorf("%s: comparing returns %v, confirming %v, want %v", when, err, missing, want)
-		}
-	}
-	restart(0)
-	defer func() { _ = r.store.Close() }()
-	if err := r.Push(t.Context(), "t", export(trace.ID{1}, 3), time.Now(), nil); err != nil {
-		t.Fatal(err)
-	}
-	restart(time.Minute)
-	expect("after a minute", nil)
-	restart(time.Hour)
-	expect("after an hour", recent.ErrOutdated)
-	if err := r.store.Flush(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	expect("after the upload", recent.ErrOutdated)
-	later += 6 * time.Minute
-	expect("when queriers know the block", nil)
 }

@@ -9,7 +9,6 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
-	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -385,30 +384,6 @@ func TestAReplicaThatHasLostFilesCopiesTheirSpans(t *testing.T) {
 			c.start("a0")
 			c.pass(2 * time.Second)
 			c.wantAll("a0")
-		})
-	}
-}
-
-// In a rollout, the next replica may fail just after the last one is back.
-func TestAReplicaThatIsBackWithItsDiskIsNoLoss(t *testing.T) {
-	const changed = "b0 cannot be reached, and the replicas of these tokens have changed"
-	for keepsDisk, want := range map[bool]string{true: "<nil>", false: changed} {
-		withRestarting(t, true, 0, func(c *restarting) {
-			c.load(3)
-			c.unregister("a0")
-			c.load(2) // a1 does not catch up with any replica, because it awaits a0
-			if !keepsDisk {
-				if err := os.RemoveAll(filepath.Join(c.dir, "a0")); err != nil {
-					t.Fatal(err)
-				}
-			}
-			c.stop("b0")
-			c.start("a0")
-			c.pass(2 * time.Second)
-			err := c.process("a1").Confirm(c.t.Context(), "t", c.tokensOf("a1"))
-			if !strings.Contains(fmt.Sprint(err), want) {
-				t.Errorf("with its disk: %t; got %v, want %s", keepsDisk, err, want)
-			}
 		})
 	}
 }

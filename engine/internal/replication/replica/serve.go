@@ -17,7 +17,7 @@ func (r *Reconciler) Digest(_ context.Context, req *peerpb.DigestRequest) (*peer
 	reply, now := new(peerpb.DigestResponse), r.lock()
 	since, placed := r.core.describe(req, reply, now), r.core.placed
 	r.mu.Unlock()
-	reply.Complete = r.store.CompleteSince().UnixNano()
+	reply.Complete, reply.Disk = r.store.CompleteSince().UnixNano(), r.disk.Load()
 	r.digests.reply(&placed, req.GetReplica(), since, reply, r.store.Tenants)
 	if since == 0 {
 		reply.From = reply.GetNow()

@@ -32,10 +32,10 @@ func number(id string) int {
 // query runs a query by one of four kinds through a querier that knows a view of the rings. The response must have every span
 // that was acknowledged before, and none twice or that was not sent, or say that it is partial.
 func (s *sim) query(v view, kind int, id trace.ID) {
+	acked := s.copyOf(&s.acked)
 	at := querier.Placement{
 		Ingesters: v.ring, Shard: v.shard(), LiveStores: v.liveStores, Partitions: v.partitions,
-		InPartitions: v.settings.partitioned, Pushed: true, PathChanged: v.settings.pathChanged,
-		WasPushed: v.settings.pathChanged,
+		InPartitions: v.settings.partitioned, Pushed: true, Disks: s.disks(v),
 	}
 	if !at.InPartitions {
 		at.ShardSize = v.settings.shardSize
@@ -65,7 +65,6 @@ func (s *sim) query(v view, kind int, id trace.ID) {
 	} else {
 		job.Blocks = []string{blocks}
 	}
-	acked := s.ackedFor(v)
 	// As with the defaults, a query ends before replicas rely on a block that it does not know.
 	ctx, cancel := context.WithTimeout(s.ctx, simPoll)
 	defer cancel()
@@ -173,7 +172,7 @@ func (c simReplicas) Query(ctx context.Context, addr string, _ peer.Role, q *que
 	if err != nil {
 		return nil, status.Error(codes.Unavailable, err.Error())
 	}
-	fewest, soleHolders, missing := rec.Check(ctx, q)
+	heard, missing := rec.Check(ctx, q)
 	if replica.GivesNoResult(q, missing) {
 		response := q.EmptyResponse()
 		replica.Refuse(response, missing)
@@ -192,7 +191,7 @@ func (c simReplicas) Query(ctx context.Context, addr string, _ peer.Role, q *que
 	response, err := replica.Evaluate(ctx, q, []columnar.Source{source}, q.RecentBlocks,
 		querytest.Blocks(c.s.bucket.Open), 1)
 	if response != nil {
-		response.Holds, response.FewestCopies, response.SoleHolders = holds, fewest, soleHolders
+		response.Holds, response.Heard = holds, heard
 	}
 	if response != nil && missing != nil {
 		response.SetUnconfirmed(missing)

@@ -5,10 +5,10 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/engine/internal/replication/replica"
+	"github.com/ringctl/ringctl/engine/internal/support/census"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
-	"github.com/ringctl/ringctl/internal/spans/trace"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
 // TestSimulatedReconfigurations adds changes of the placement to the faults of [TestSimulatedClusters]. They go in both
@@ -30,7 +30,6 @@ type simOverrides struct {
 	version     int
 	shardSize   int // of ingesters
 	partitioned bool
-	pathChanged bool // a simulation is shorter than the time for which queriers remember that
 }
 
 // chooseChanges selects one setting for the operator to change, or all. It returns the numbers of replicas.
@@ -94,7 +93,7 @@ func (s *sim) change(what setting) string {
 		s.settings.shardSize = map[int][]int{0: {3, 4}, 3: {0, 5}, 4: {3, 0}, 5: {3, 4}}[s.settings.shardSize][s.rng.IntN(2)]
 	case pathSetting:
 		s.settings.version++
-		s.settings.partitioned, s.settings.pathChanged = !s.settings.partitioned, true
+		s.settings.partitioned = !s.settings.partitioned
 	}
 	return fmt.Sprintf("the operator sets factor %d, zones %t, %+v", s.wanted.ReplicationFactor, s.wanted.ZoneAwareness,
 		s.settings)
@@ -104,11 +103,14 @@ func (s *sim) change(what setting) string {
 func (s *sim) publish(n *node) {
 	n.cfg = s.wanted
 	i, ok := s.instances.Instances[n.id]
-	if !ok || n.isLiveStore() {
+	if !ok {
 		return
 	}
-	i.Versions = map[uint64]uint64{ring.MarkFactor: uint64(n.cfg.ReplicationFactor), ring.MarkZones: ring.ZonesIgnored}
-	if n.cfg.ZoneAwareness {
+	i.Versions = map[uint64]uint64{ring.MarkDisk: n.disk}
+	if !n.isLiveStore() {
+		i.Versions[ring.MarkFactor], i.Versions[ring.MarkZones] = uint64(n.cfg.ReplicationFactor), ring.ZonesIgnored
+	}
+	if n.cfg.ZoneAwareness && !n.isLiveStore() {
 		i.Versions[ring.MarkZones] = ring.ZonesUsed
 	}
 	s.instances.Instances[n.id] = i
@@ -128,10 +130,7 @@ func (s *sim) mayReadOverrides(id string) {
 // overrides implements replica.Config.Overrides.
 func (n *node) overrides() replica.Overrides {
 	v := n.now().settings
-	o := replica.Overrides{Paths: 1, Receives: func(string) bool { return v.partitioned == n.isLiveStore() }}
-	if v.partitioned {
-		o.Paths = 2
-	}
+	var o replica.Overrides
 	if !n.isLiveStore() {
 		o.Shards, o.ShardSize = uint64(1+v.shardSize), func(string) int { return v.shardSize }
 	}
@@ -141,16 +140,6 @@ func (n *node) overrides() replica.Overrides {
 // shard returns the ingesters that own the tenant's spans.
 func (v view) shard() *ring.Ring { return v.ring.ShuffleShard(simTenant, v.settings.shardSize) }
 
-// placement returns what a distributor sends with a push.
-func (v view) placement() *query.Placement {
-	if v.settings.partitioned {
-		return nil
-	}
-	return &query.Placement{
-		Factor: v.ring.PublishedFactor(), ZoneAware: v.ring.Config().ZoneAwareness, ShardSize: v.settings.shardSize,
-	}
-}
-
 // querierView returns the view of a querier that runs beside a distributor, or apart from it if there are clients.
 func (s *sim) querierView(distributor view) view {
 	if len(s.clients) == 0 {
@@ -159,21 +148,34 @@ func (s *sim) querierView(distributor view) view {
 	return s.anyView()
 }
 
-// ackedFor returns the spans by trace that a querier with a view must find now.
-//
-// docs/reference/exact-results.md has one exception: a change that a distributor has used, and that has reached neither
-// the querier nor the replicas that it asks. They cannot notice it if it leads to replicas which share no span with the
-// former ones, as with a single copy or another write path.
-func (s *sim) ackedFor(v view) map[trace.ID]int {
+// note stands in for the record of a node's disk, which says how few copies the node's spans may have. The record is
+// known to every query at once, and is never closed. The caller holds mu.
+func (s *sim) note(n *node, spread ringapi.Spread) {
+	h := ringapi.PresumedHolder(ringapi.HeldByIngesters, 0, &ring.Instance{
+		ID: n.id, Zone: n.zone, Versions: map[uint64]uint64{ring.MarkDisk: n.disk},
+	}, spread)
+	if n.isLiveStore() {
+		h.Ring, h.Partition = ringapi.HeldByLiveStores, n.partition
+	}
+	if last, ok := s.records[n.disk]; ok {
+		h.Copies, h.ZoneAware = min(h.Copies, last.Copies), h.ZoneAware && last.ZoneAware
+	}
+	s.records[n.disk] = h
+}
+
+// disks returns the records for a query with a view.
+func (s *sim) disks(v view) (disks []census.Disk) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	out := map[trace.ID]int{}
-	for _, a := range s.acked {
-		newerRing := a.by.version > v.version && (s.mayHaveSoleCopies() || slices.Contains(s.changes, zoneSetting))
-		newerPath := a.by.settings.version > v.settings.version && a.by.settings.partitioned != v.settings.partitioned
-		if !newerRing && !newerPath {
-			out[a.id] += a.spans
+	for mark, h := range s.records {
+		members := v.ring
+		if h.Ring == ringapi.HeldByLiveStores {
+			members = v.liveStores
 		}
+		i, ok := members.InstanceByID(h.Instance)
+		inRing := ok && ringapi.MarkOf(i) == mark
+		absence := ringapi.Absence{Holder: h, Name: h.Instance, InRing: inRing}
+		disks = append(disks, census.Disk{Absence: absence, Mark: mark, Serves: inRing})
 	}
-	return out
+	return disks
 }

@@ -32,10 +32,9 @@ type simStore struct {
 	full   bool
 	spans  map[uint64]held
 
-	complete  time.Time
-	placement recent.Placement
-	progress  json.RawMessage
-	stored    map[uint64]bool // on this disk, at any time
+	complete time.Time
+	progress json.RawMessage
+	stored   map[uint64]bool // on this disk, at any time
 
 	// Reading a span takes scanTakes, and sending or storing a copy takes copyFactor times as long. The store does one
 	// thing at a time, so work that is too much piles up.
@@ -139,21 +138,6 @@ func (m *simStore) Tenants() []string {
 		return nil
 	}
 	return []string{simTenant}
-}
-
-// LoadPlacement implements replica.Store.
-func (m *simStore) LoadPlacement() recent.Placement {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	return m.placement
-}
-
-// SavePlacement implements replica.Store.
-func (m *simStore) SavePlacement(p recent.Placement) error {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.placement = p
-	return nil
 }
 
 // Repair implements replica.Store.
@@ -305,7 +289,7 @@ func (m *simStore) clear() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.spans, m.complete, m.stored = map[uint64]held{}, time.Now(), map[uint64]bool{}
-	m.placement, m.progress = recent.Placement{}, nil
+	m.progress = nil
 }
 
 func (m *simStore) setFull(full bool) {

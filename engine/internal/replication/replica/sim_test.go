@@ -17,11 +17,11 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
-	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/engine/internal/replication/livestore"
 	"github.com/ringctl/ringctl/engine/internal/replication/replica"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
@@ -79,19 +79,17 @@ type view struct {
 
 // sim is a cluster. The replicas are ingesters, or the live-stores of two partitions, or both.
 type sim struct {
-	t        *testing.T
-	rng      *rand.Rand // for the goroutine of run only
-	lostDisk bool       // one may be lost at most
-	covered  int        // the most blocks that a replica has covered
-	ctx      context.Context
-	stop     context.CancelFunc
-	wg       sync.WaitGroup
-	bucket   *simBucket
-	cfg      ring.Config // at the start
-	changes  []setting   // that the operator makes
+	t       *testing.T
+	rng     *rand.Rand // for the goroutine of run only
+	covered int        // the most blocks that a replica has covered
+	ctx     context.Context
+	stop    context.CancelFunc
+	wg      sync.WaitGroup
+	bucket  *simBucket
+	cfg     ring.Config // at the start
+	changes []setting   // that the operator makes
 
-	scanTakes time.Duration   // see simStore
-	lostSpans map[uint64]held // that the lost disk had
+	scanTakes time.Duration // see simStore
 
 	mu             sync.Mutex // guards the rest, and the fields of nodes
 	instances      *ring.Desc // of both roles
@@ -104,22 +102,17 @@ type sim struct {
 	cut            map[[2]string]bool       // in both directions
 	slow           map[string]time.Duration // delays the calls to a node
 	sent           map[trace.ID]int         // spans
-	acked          []ack
-	exact, partial int // responses
-	away           int // nodes that have left the ring to restart
+	acked          map[trace.ID]int
+	records        map[uint64]ringapi.Holder // by disk
+	exact, partial int                       // responses
+	away           int                       // nodes that have left the ring to restart
 	log            []string
-}
-
-// ack is an acknowledged export, with the view of its distributor.
-type ack struct {
-	id    trace.ID
-	spans int
-	by    view
 }
 
 type node struct {
 	s         *sim
-	id        string
+	id, zone  string
+	disk      uint64
 	partition int32
 	store     *simStore
 
@@ -138,6 +131,7 @@ func newSim(t *testing.T, seed uint64, reconfigured bool) *sim {
 		t: t, rng: rand.New(rand.NewPCG(seed, 7)), calls: rand.New(rand.NewPCG(seed, 8)),
 		bucket: &simBucket{in: map[uint64]int{}}, instances: ring.NewDesc(), partitions: partition.NewDesc(),
 		cut: map[[2]string]bool{}, slow: map[string]time.Duration{}, sent: map[trace.ID]int{},
+		acked: map[trace.ID]int{}, records: map[uint64]ringapi.Holder{},
 		cfg: ring.Config{HeartbeatTimeout: simTimeout, Strategy: ring.ZoneMajority, FollowsFactor: true},
 	}
 	s.cfg.ReplicationFactor, s.cfg.ZoneAwareness = 2+s.rng.IntN(2), s.rng.IntN(2) == 0
@@ -184,13 +178,14 @@ func (s *sim) register(owned int32) *node {
 	defer s.mu.Unlock()
 	no := len(s.nodes)
 	n := &node{
-		s: s, id: fmt.Sprint("n", no), partition: owned, store: &simStore{bucket: s.bucket},
+		s: s, id: fmt.Sprint("n", no), zone: string(rune('a' + no%3)), disk: uint64(2 + no), partition: owned,
+		store:   &simStore{bucket: s.bucket},
 		checked: map[string]time.Time{},
 	}
 	n.store.clear()
 	n.store.scanTakes = s.scanTakes
 	s.nodes = append(s.nodes, n)
-	s.instances.Instances[n.id] = ring.Instance{ID: n.id, Addr: n.id, Zone: string(rune('a' + no%3)), State: ring.Active, Timestamp: time.Now().Unix(), RegisteredTimestamp: time.Now().Unix(), Tokens: tokens}
+	s.instances.Instances[n.id] = ring.Instance{ID: n.id, Addr: n.id, Zone: n.zone, State: ring.Active, Timestamp: time.Now().Unix(), RegisteredTimestamp: time.Now().Unix(), Tokens: tokens}
 	s.publish(n)
 	if owned != noPartition {
 		partition.AddOwner(s.partitions, n.id, owned, partition.OwnerActive, time.Now())
@@ -256,6 +251,7 @@ func (n *node) start() {
 	ctx, stop := context.WithCancel(n.s.ctx)
 	rec, stopped := replica.NewReconciler(cfg, openStore{n.store, ctx.Err}, simPeers{n}), make(chan struct{})
 	n.s.mu.Lock()
+	rec.NoteDisk(n.disk)
 	n.up, n.rec, n.stop, n.stopped = true, rec, stop, stopped
 	n.s.mu.Unlock()
 	go func() {
@@ -367,6 +363,8 @@ func (s *sim) write(v view, spans []span, delays []time.Duration) {
 	ctx, cancel := context.WithTimeout(s.ctx, 5*time.Second)
 	defer cancel()
 	replies := make(chan error, len(set.Instances))
+	spread := ringapi.Spread{Copies: len(set.Instances) - set.MaxErrors}
+	spread.ZoneAware = !v.settings.partitioned && v.ring.Config().ZoneAwareness
 	var pushes sync.WaitGroup
 	for n, to := range set.Instances {
 		pushes.Go(func() {
@@ -376,7 +374,7 @@ func (s *sim) write(v view, spans []span, delays []time.Duration) {
 				err = errors.New("it has shut down")
 			}
 			if err == nil {
-				err = s.push(node, rec, spans, v.placement(), received, delays[(n+1)%len(delays)]/8)
+				err = s.push(node, rec, spans, spread, received, delays[(n+1)%len(delays)]/8)
 			}
 			replies <- err
 		})
@@ -386,7 +384,7 @@ func (s *sim) write(v view, spans []span, delays []time.Duration) {
 			mayFail--
 		} else if need--; need == 0 {
 			s.mu.Lock()
-			s.acked = append(s.acked, ack{id, len(spans), v})
+			s.acked[id] += len(spans)
 			s.mu.Unlock()
 		}
 	}
@@ -401,20 +399,21 @@ func (s *sim) registered(n *node) bool {
 }
 
 // push stores spans and counts them a little later, as Replica.Push does.
-func (s *sim) push(n *node, rec *replica.Reconciler, spans []span, by *query.Placement, received time.Time,
+func (s *sim) push(n *node, rec *replica.Reconciler, spans []span, by ringapi.Spread, received time.Time,
 	lag time.Duration) error {
 	arrivals, err := n.store.add(spans...)
 	if err != nil {
 		return err
 	}
 	time.Sleep(lag)
-	rec.Received(simTenant, received, arrivals, by)
+	rec.Received(simTenant, received, arrivals)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if !n.up || n.rec != rec {
 		return errors.New("it stopped before it replied")
 	}
 	n.store.noteCounted(spans)
+	s.note(n, by)
 	return nil
 }
 
@@ -615,9 +614,11 @@ func (s *sim) fault() {
 			n.rec.SaveProgress()
 		}
 		n.kill()
-		if s.rng.IntN(3) == 0 && !s.lostDisk && !s.mayHaveSoleCopies() && s.allAreInTheRing() {
+		if s.rng.IntN(3) == 0 {
 			s.logf("lose the disk of %s", n.id)
-			s.lostDisk, s.lostSpans = true, n.store.spansNow()
+			s.mu.Lock()
+			n.disk += 0x100
+			s.mu.Unlock()
 			n.store.clear()
 		}
 		after := time.Duration(s.rng.IntN(8000)) * time.Millisecond
@@ -705,21 +706,6 @@ func (s *sim) allAreInTheRing() bool {
 	return s.away == 0
 }
 
-// hasLastCopy reports whether a node has a span that the lost disk had too, and that no other node of the ring has.
-//
-// If such a node left the ring, only the records of disks would make queries fail. The simulation has no records, so
-// the history last-copy-leaves-the-ring of the robustness test covers that case.
-func (s *sim) hasLastCopy(n *node) bool {
-	own := n.store.spansNow()
-	for key := range s.lostSpans {
-		hasIt := func(m *node) bool { return m != n && s.registered(m) && m.store.has(key) }
-		if _, here := own[key]; here && !slices.ContainsFunc(s.nodes, hasIt) {
-			return true
-		}
-	}
-	return false
-}
-
 // restartOutsideTheRing restarts an ingester as unregister_on_shutdown does. With zones, its whole zone may restart.
 // Some nodes are back before the others copy their shares, and some are not.
 func (s *sim) restartOutsideTheRing(first *node) {
@@ -732,7 +718,7 @@ func (s *sim) restartOutsideTheRing(first *node) {
 	wholeZone := s.cfg.ZoneAwareness && s.rng.IntN(2) == 0
 	for _, n := range s.nodes {
 		entry, ok := all[n.id]
-		if !ok || !n.up || (n != first && (!wholeZone || entry.Zone != all[first.id].Zone)) || s.hasLastCopy(n) {
+		if !ok || !n.up || (n != first && (!wholeZone || entry.Zone != all[first.id].Zone)) {
 			continue
 		}
 		s.logf("%s leaves the ring to restart", n.id)

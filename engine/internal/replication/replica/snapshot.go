@@ -9,12 +9,10 @@ import (
 
 // Overrides is one version of the settings that place the spans of tenants. Its functions always return the same.
 type Overrides struct {
-	// Shards identifies the sizes of all shards by a number other than 0, and Paths the write paths of all tenants.
-	Shards, Paths uint64
+	// Shards identifies the sizes of all shards by a number other than 0.
+	Shards uint64
 	// ShardSize returns the number of replicas that a tenant uses, 0 for all. Nil means all for every tenant.
 	ShardSize func(tenantID string) int
-	// Receives reports whether distributors send the spans of a tenant to replicas of this role. Nil means always.
-	Receives func(tenantID string) bool
 }
 
 func (o *Overrides) shardSize(tenantID string) int {
@@ -23,8 +21,6 @@ func (o *Overrides) shardSize(tenantID string) int {
 	}
 	return max(o.ShardSize(tenantID), 0)
 }
-
-func (o *Overrides) receives(tenantID string) bool { return o.Receives == nil || o.Receives(tenantID) }
 
 // snapshot is the placement at one moment: everything that decides where a span belongs. The ring brings the
 // replication factor and zone awareness with it.
@@ -86,16 +82,8 @@ func (s spread) message() *peerpb.Placement {
 	return &peerpb.Placement{Factor: uint32(s.factor), ZoneAware: s.zoneAware}
 }
 
-// quorum returns the number of copies with which a span is acknowledged.
-func (s spread) quorum() int { return s.factor/2 + 1 }
-
 // differs reports whether both are known and not the same.
 func (s spread) differs(o spread) bool { return s.factor != 0 && o.factor != 0 && s != o }
-
-// isWeakerThan reports whether s acknowledges spans on replicas that are no quorum under o.
-func (s spread) isWeakerThan(o spread) bool {
-	return s.differs(o) && (s.quorum() < o.quorum() || (o.zoneAware && !s.zoneAware))
-}
 
 // contrast names the setting in which the spread of one process differs from the spread of another.
 func (s spread) contrast(process string, o spread, other string) string {

@@ -3,7 +3,6 @@ package replica
 import (
 	"errors"
 	"fmt"
-	"log/slog"
 	"strings"
 	"testing"
 	"time"
@@ -42,7 +41,7 @@ func (m *movingRing) pushTraces(n int) {
 // confirmInSteps drives the core of a replica through a confirmation of all tokens, and calls between before each step.
 func confirmInSteps(t *testing.T, r *Replica, between func()) error {
 	conns := r.reachable()
-	f, since := &confirmation{tenant: "t", epoch: r.core.epoch, results: map[string]error{}}, time.Now()
+	f, since := &confirmation{tenant: "t", wanted: requested(nil), epoch: r.core.epoch, results: map[string]error{}}, time.Now()
 	for _, to := range conns {
 		between()
 		b := decide(r.Reconciler, func(c *core, now time.Time) *backfill { return c.prepareBackfill(to.link, "t", now) })
@@ -65,7 +64,7 @@ func confirmInSteps(t *testing.T, r *Replica, between func()) error {
 		f.results[to.link.id] = errors.Join(x.err(), b.err, x.disagreement)
 	}
 	between()
-	return decide(r.Reconciler, func(c *core, now time.Time) error { return c.judge(f, now) })
+	return decide(r.Reconciler, func(c *core, _ time.Time) error { return c.judge(f, 0) })
 }
 
 // Each change makes one replica the owner of all tokens. It is put before each step of a confirmation in turn.
@@ -100,58 +99,6 @@ func TestAChangeBetweenAnyTwoStepsOfAConfirmation(t *testing.T) {
 	}
 }
 
-// age lets time pass for a replica's memory of changes.
-func age(r *Replica, d time.Duration) {
-	c := r.core
-	c.left, c.moved, c.changed = time.Time{}, time.Time{}, c.changed.Add(-d)
-}
-
-func TestSpansOfALowerFactorNeedEveryReplicaUntilTheyAreCopied(t *testing.T) {
-	const thin = "b cannot be reached, and may have all copies of spans that were stored with a lower replication_factor"
-	m := newMovingRing(t, 0)
-	m.publish("abc", 1)
-	m.exchange()
-	m.directPeers["a"].tidy()
-	m.publish("abc", 3)
-	old := m.directPeers["a"] // restarts, and knows of the lower factor only by its note
-	a := New(old.cfg, old.store, nil, m, slog.New(slog.DiscardHandler), nil)
-	m.directPeers["a"] = a
-	if got := a.FewestCopies(); got != 1 {
-		t.Errorf("after the restart: got %d copies, want 1", got)
-	}
-	m.wantConfirm("all respond", "<nil>")
-	age(a, 2*time.Hour)
-	m.down = "b"
-	m.wantConfirm("b fails before the others have copied its spans", thin)
-	m.down = ""
-	for range 3 { // copy, report that, and pass on the end
-		m.exchange()
-	}
-	m.down = "b"
-	m.wantConfirm("b fails afterwards", "<nil>")
-}
-
-func TestPushesByAnotherPlacementWeakenTheQuorumsOfAll(t *testing.T) {
-	for want, by := range map[string]query.Placement{
-		"<nil>": {Factor: 3},
-		"c, e cannot be reached, and may have stored spans by another tenant_shard_size": {Factor: 3, ShardSize: 4},
-		"c, e cannot be reached, and may have all copies":                                {Factor: 1},
-	} {
-		m := newMovingRing(t, 0)
-		m.join("d", 1000, 0) // the owners of the lowest keys are d, a and b
-		m.join("e", 7<<29, 0)
-		m.publish("abcde", 3)
-		m.exchange()
-		age(m.directPeers["a"], 2*time.Hour)
-		err := m.directPeers["b"].Push(t.Context(), "t", export(trace.ID{1}, 1), time.Now(), &by)
-		if err != nil {
-			t.Fatal(err)
-		}
-		m.down = "ce"
-		m.wantConfirm(fmt.Sprintf("b got a push by %+v", by), want)
-	}
-}
-
 func TestARefusalNamesTheSettingAndTheProcesses(t *testing.T) {
 	m := newMovingRing(t, 0)
 	m.publish("abc", 1)
@@ -160,9 +107,9 @@ func TestARefusalNamesTheSettingAndTheProcesses(t *testing.T) {
 		"zone_awareness_enabled is false for a and true for q": {Factor: 1, ZoneAware: true},
 		"tenant_shard_size is 0 for a and 1 for q":             {Factor: 1, ShardSize: 1},
 	} {
-		theirs.Process = "q"
+		theirs.Process, theirs.Receives = "q", true
 		q := &query.Request{Tenant: "t", Confirm: true, Placement: &theirs}
-		if err := m.directPeers["a"].missingPushes(t.Context(), q); !strings.Contains(fmt.Sprint(err), want) {
+		if _, err := m.directPeers["a"].missingPushes(t.Context(), q); !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("got %v, want %s", err, want)
 		}
 	}

@@ -50,10 +50,11 @@ func (r *Reconciler) Sums(ctx context.Context, req *peerpb.SumsRequest) (*peerpb
 
 // sums returns a response, and a channel if the response lacks moves until that channel is closed.
 func (r *Reconciler) sums(ctx context.Context, req *peerpb.SumsRequest) (_ *peerpb.SumsResponse, scan <-chan struct{}) {
-	now := r.lock()
-	out, placed := r.core.introduce(now), r.core.placed
+	r.lock()
+	out, placed := r.core.introduce(), r.core.placed
 	r.mu.Unlock()
 	out.Member.Started, out.Member.Complete = r.digests.started, r.store.CompleteSince().UnixNano()
+	out.Member.Disk = r.disk.Load()
 	former, scan := r.digests.sum(&placed, req, out)
 	if at := out.GetNow(); len(former) > 0 {
 		go func() {
@@ -75,10 +76,9 @@ func (r *Reconciler) sums(ctx context.Context, req *peerpb.SumsRequest) (_ *peer
 }
 
 // introduce begins the response to a survey with what the core knows.
-func (c *core) introduce(now time.Time) *peerpb.SumsResponse {
-	return &peerpb.SumsResponse{MisplacedAge: ageOf(c.misplaced, now), Member: &peerpb.Member{
+func (c *core) introduce() *peerpb.SumsResponse {
+	return &peerpb.SumsResponse{Member: &peerpb.Member{
 		Id: c.id, Owners: c.share.owners, Shards: c.placed.Shards, Placement: c.placed.spread().message(),
-		Thin: c.thin.copies > 0,
 	}}
 }
 

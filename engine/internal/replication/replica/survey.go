@@ -159,9 +159,6 @@ func (s *survey) finish() {
 		if len(m.GetBlocks()) > 0 {
 			c.Blocks[id] = &peerpb.BlockList{Ids: m.GetBlocks()}
 		}
-		if age := m.GetMisplacedAge(); age > 0 {
-			c.MisplacedAge = min(age, cmp.Or(c.GetMisplacedAge(), age))
-		}
 	}
 	s.members, s.differing = nil, nil
 }
@@ -171,8 +168,7 @@ func (s *survey) response(req *peerpb.SurveyRequest) *peerpb.SurveyResponse {
 	c := s.common
 	out := &peerpb.SurveyResponse{
 		Since: s.since, Until: s.until, Earliest: s.earliest, Silent: s.silent, Roster: c.GetRoster(),
-		Differences: maps.Clone(c.GetDifferences()), Blocks: c.GetBlocks(), MisplacedAge: c.GetMisplacedAge(),
-		Calm: s.calm,
+		Differences: maps.Clone(c.GetDifferences()), Blocks: c.GetBlocks(), Calm: s.calm,
 	}
 	if req.GetRoster() != c.GetRoster() {
 		out.Members = c.GetMembers()
@@ -188,9 +184,6 @@ func hashOfMember(m *peerpb.Member) uint64 {
 	if m.GetPlacement().GetZoneAware() {
 		settings |= 1
 	}
-	if m.GetThin() {
-		settings |= 2
-	}
 	return hashOf(xxhash.Sum64String(m.GetId()), uint64(m.GetStarted()), uint64(m.GetComplete()), m.GetOwners(),
-		m.GetShards(), settings)
+		m.GetShards(), settings, m.GetDisk())
 }

@@ -2,7 +2,6 @@ package replica
 
 import (
 	"cmp"
-	"iter"
 	"math"
 	"slices"
 	"sort"
@@ -84,20 +83,4 @@ func requested(tokens []ring.TokenRange) []ring.TokenRange {
 func has(set []ring.TokenRange, token uint32) bool {
 	n := sort.Search(len(set), func(i int) bool { return set[i].Last >= token })
 	return n < len(set) && set[n].First <= token
-}
-
-// rangesWith visits the ranges of a ring that have any of the tokens, with their owners; nil is all tokens.
-func rangesWith(r *ring.Ring, tokens []ring.TokenRange) iter.Seq2[ring.TokenRange, []*ring.Instance] {
-	if tokens == nil {
-		return r.Ranges(ring.Write)
-	}
-	return func(yield func(ring.TokenRange, []*ring.Instance) bool) {
-		for _, t := range tokens {
-			for keys, owners := range r.RangesIn(t, ring.Write) {
-				if !yield(keys, owners) {
-					return
-				}
-			}
-		}
-	}
 }

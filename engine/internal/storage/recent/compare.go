@@ -67,9 +67,8 @@ const visibleAfter = 5 * time.Minute
 // arrived is a segment with the first row that may have arrived since a time.
 type arrived struct {
 	columnar.Segment
-	first    int
-	outdated bool        // see [ErrOutdated]
-	block    *localBlock // in place of Segment, until it is opened
+	first int
+	block *localBlock // in place of Segment, until it is opened
 }
 
 // rows returns how many rows may have arrived since then.
@@ -84,7 +83,7 @@ func (s *Store) segmentsSince(tenantID string, since time.Time) (out []arrived) 
 			continue
 		}
 		for _, seg := range s.openBlock(a.block).Segments() {
-			out = append(out, arrived{Segment: seg, outdated: a.outdated})
+			out = append(out, arrived{Segment: seg})
 		}
 	}
 	return out
@@ -103,7 +102,7 @@ func (s *Store) arrivedSince(tenantID string, since time.Time) []arrived {
 	var out []arrived
 	now := s.cfg.Now()
 	ofHead := func(seg *segment, h *head) arrived {
-		return arrived{Segment: seg, first: h.rowsSince(since.UnixNano()), outdated: s.isOutdated(h.oldest, now)}
+		return arrived{Segment: seg, first: h.rowsSince(since.UnixNano())}
 	}
 	if t.head.rows > 0 {
 		out = append(out, ofHead(t.headSnapshot(), t.head))
@@ -121,7 +120,7 @@ func (s *Store) arrivedSince(tenantID string, since time.Time) []arrived {
 		if b.newest < since.UnixNano() || !s.isCompared(b, now) {
 			continue
 		}
-		out = append(out, arrived{block: b, outdated: s.isOutdatedBlock(b, now)})
+		out = append(out, arrived{block: b})
 	}
 	return out
 }
@@ -149,9 +148,6 @@ func (s *Store) SpanKeys(ctx context.Context, tenantID string, since time.Time, 
 	var out []uint64
 	suspects := map[uint64]int{} // see collisions.go
 	for _, seg := range s.segmentsSince(tenantID, since) {
-		if seg.outdated && seg.first == 0 {
-			return nil, ErrOutdated
-		}
 		var isCrowded func(row uint32) bool
 		var failure error
 		err := s.eachKey(ctx, seg, wanted, func(row uint32, key uint64) bool {

@@ -19,6 +19,9 @@ const completeName = "complete-since"
 // that it found damage. Earlier spans may have been lost with a disk.
 func (s *Store) CompleteSince() time.Time { return s.complete }
 
+// HasFoundDamage reports whether the store has found damaged files at this start.
+func (s *Store) HasFoundDamage() bool { return s.damaged }
+
 // loadComplete reads the time of [Store.CompleteSince], or starts anew if the folder is new or damaged.
 func (s *Store) loadComplete() {
 	path := filepath.Join(s.cfg.Dir, completeName)

@@ -27,13 +27,3 @@ func (s *Store) Held(visible time.Duration) (from, to time.Time) {
 	}
 	return time.Unix(held.From, 0), time.Unix(held.To, 0)
 }
-
-// OnArrival sets a function that gets the range of each push or copy, rounded as by [Store.Held]. The push is
-// acknowledged after the function has returned. Call OnArrival before the first push.
-func (s *Store) OnArrival(f func(from, to time.Time)) { s.onArrival = f }
-
-func (s *Store) noteArrival(r timeRange) {
-	if s.onArrival != nil && r != (timeRange{}) {
-		s.onArrival(time.Unix(r.From, 0), time.Unix(r.To, 0))
-	}
-}

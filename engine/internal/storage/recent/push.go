@@ -146,7 +146,6 @@ func (s *Store) addToHead(t *tenantState, otlp []byte, isCopy bool, floor uint64
 	full, times := s.isFull(t.head), t.head.timesFrom(first)
 	t.mu.Unlock()
 	s.noteTimes(times)
-	s.noteArrival(times)
 	s.m.spans.Add(float64(spans))
 	s.m.rejected.Add(float64(rejected))
 	if full {

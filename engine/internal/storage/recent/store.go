@@ -46,7 +46,6 @@ type Store struct {
 	complete   time.Time // see CompleteSince
 	loss       atomic.Pointer[Loss]
 	times      logTimes
-	onArrival  func(from, to time.Time) // nil for none
 	setAside   setAside
 
 	hiddenUntil atomic.Pointer[time.Time] // see [Store.HiddenUntil]

@@ -19,7 +19,7 @@ type placement struct {
 	received time.Time // the same for all replicas
 	path     Path
 	ring     string           // for errors
-	settings *query.Placement // of the replicated path; replicas compare them with their own
+	settings *query.Placement // tell the replicas how few copies a span may have
 	ids      []trace.ID
 	tokens   []uint32
 	traces   []replicaSet // one per distinct trace of the batch
@@ -49,10 +49,18 @@ func (d *Distributor) place(tenantID string, l tenant.Limits, b *trace.Batch) (*
 		p.ids[t] = b.TraceID(t)
 		p.tokens[t] = trace.Token(tenantID, p.ids[t])
 	}
+	place := d.placeInRing
 	if p.path == Partitions {
-		return p, d.placeInPartitions(p, tenantID, l.Ingestion.TenantShardSize)
+		place = d.placeInPartitions
 	}
-	return p, d.placeInRing(p, tenantID, l.Ingestion.TenantShardSize)
+	if err := place(p, tenantID, l.Ingestion.TenantShardSize); err != nil {
+		return p, err
+	}
+	for _, set := range p.traces {
+		quorum := len(set.indexes) - set.maxErrors
+		p.settings.Copies = min(quorum, cmp.Or(p.settings.Copies, quorum))
+	}
+	return p, nil
 }
 
 // placeInRing assigns each trace to RF ingesters.
@@ -89,7 +97,7 @@ func (d *Distributor) placeInRing(p *placement, tenantID string, shardSize int) 
 
 // placeInPartitions assigns each trace to the owners of an active partition.
 func (d *Distributor) placeInPartitions(p *placement, tenantID string, shardSize int) error {
-	p.ring = "live-store"
+	p.ring, p.settings = "live-store", new(query.Placement)
 	parts, stores := d.deps.Partitions.Ring(), d.deps.LiveStores.Ring()
 	if parts == nil || stores == nil {
 		return fmt.Errorf("partition ring livestore-partitions: %w", errNoRing)

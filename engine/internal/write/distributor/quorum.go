@@ -45,10 +45,7 @@ func (d *Distributor) startPush(
 		return d.push(ctx, p, to, tenantID, otlp)
 	}
 	period := p.received.UnixNano() / int64(peer.DigestPeriod)
-	key := laneKey{path: p.path, replica: to.ID, addr: to.Addr, tenant: tenantID, period: period}
-	if p.settings != nil {
-		key.settings = *p.settings
-	}
+	key := laneKey{path: p.path, replica: to.ID, addr: to.Addr, tenant: tenantID, period: period, settings: *p.settings}
 	d.lanes.push(key, otlp, call, done)
 }
 

@@ -146,15 +146,10 @@ type DigestResponse struct {
 	Blocks    []string   `protobuf:"bytes,9,rep,name=blocks,proto3" json:"blocks,omitempty"`
 	Placement *Placement `protobuf:"bytes,10,opt,name=placement,proto3" json:"placement,omitempty"` // as in the request
 	Shards    uint64     `protobuf:"fixed64,11,opt,name=shards,proto3" json:"shards,omitempty"`     // as in the request
-	// The following durations are in nanoseconds, and count from the moment of the response.
-	// Spans may have been acknowledged with only thin_copies copies, until thin_for from now, which may be negative.
-	ThinCopies uint32 `protobuf:"varint,12,opt,name=thin_copies,json=thinCopies,proto3" json:"thin_copies,omitempty"`
-	ThinFor    int64  `protobuf:"varint,13,opt,name=thin_for,json=thinFor,proto3" json:"thin_for,omitempty"`
-	// The replica has all spans that it owns of those that any other one had so long ago; 0 for unknown.
-	CompleteAge int64 `protobuf:"varint,14,opt,name=complete_age,json=completeAge,proto3" json:"complete_age,omitempty"`
-	// So long ago, a distributor pushed spans by another shard size than the replica knows; 0 for never.
-	MisplacedAge  int64 `protobuf:"varint,15,opt,name=misplaced_age,json=misplacedAge,proto3" json:"misplaced_age,omitempty"`
-	Surveys       bool  `protobuf:"varint,16,opt,name=surveys,proto3" json:"surveys,omitempty"` // always set, see peer/release.go
+	// The replica has all spans that it owns of those that any other one had so many nanoseconds ago; 0 for unknown.
+	CompleteAge   int64  `protobuf:"varint,14,opt,name=complete_age,json=completeAge,proto3" json:"complete_age,omitempty"`
+	Disk          uint64 `protobuf:"fixed64,17,opt,name=disk,proto3" json:"disk,omitempty"`      // of the replica; 0 from the previous release
+	Surveys       bool   `protobuf:"varint,16,opt,name=surveys,proto3" json:"surveys,omitempty"` // always set, see peer/release.go
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -259,20 +254,6 @@ func (x *DigestResponse) GetShards() uint64 {
 	return 0
 }
 
-func (x *DigestResponse) GetThinCopies() uint32 {
-	if x != nil {
-		return x.ThinCopies
-	}
-	return 0
-}
-
-func (x *DigestResponse) GetThinFor() int64 {
-	if x != nil {
-		return x.ThinFor
-	}
-	return 0
-}
-
 func (x *DigestResponse) GetCompleteAge() int64 {
 	if x != nil {
 		return x.CompleteAge
@@ -280,9 +261,9 @@ func (x *DigestResponse) GetCompleteAge() int64 {
 	return 0
 }
 
-func (x *DigestResponse) GetMisplacedAge() int64 {
+func (x *DigestResponse) GetDisk() uint64 {
 	if x != nil {
-		return x.MisplacedAge
+		return x.Disk
 	}
 	return 0
 }
@@ -659,7 +640,7 @@ const file_replica_proto_rawDesc = "" +
 	"\x06shards\x18\x06 \x01(\x06R\x06shards\x12\x1b\n" +
 	"\tblocks_of\x18\a \x01(\tR\bblocksOf\x128\n" +
 	"\tplacement\x18\b \x01(\v2\x1a.ringctl.peer.v1.PlacementR\tplacement\x12,\n" +
-	"\x12wants_complete_age\x18\t \x01(\bR\x10wantsCompleteAge\"\xea\x03\n" +
+	"\x12wants_complete_age\x18\t \x01(\bR\x10wantsCompleteAge\"\xaf\x03\n" +
 	"\x0eDigestResponse\x12\x10\n" +
 	"\x03now\x18\x01 \x01(\x03R\x03now\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\x03R\x04from\x12\x16\n" +
@@ -672,13 +653,10 @@ const file_replica_proto_rawDesc = "" +
 	"\x06blocks\x18\t \x03(\tR\x06blocks\x128\n" +
 	"\tplacement\x18\n" +
 	" \x01(\v2\x1a.ringctl.peer.v1.PlacementR\tplacement\x12\x16\n" +
-	"\x06shards\x18\v \x01(\x06R\x06shards\x12\x1f\n" +
-	"\vthin_copies\x18\f \x01(\rR\n" +
-	"thinCopies\x12\x19\n" +
-	"\bthin_for\x18\r \x01(\x03R\athinFor\x12!\n" +
-	"\fcomplete_age\x18\x0e \x01(\x03R\vcompleteAge\x12#\n" +
-	"\rmisplaced_age\x18\x0f \x01(\x03R\fmisplacedAge\x12\x18\n" +
-	"\asurveys\x18\x10 \x01(\bR\asurveysJ\x04\b\b\x10\t\"f\n" +
+	"\x06shards\x18\v \x01(\x06R\x06shards\x12!\n" +
+	"\fcomplete_age\x18\x0e \x01(\x03R\vcompleteAge\x12\x12\n" +
+	"\x04disk\x18\x11 \x01(\x06R\x04disk\x12\x18\n" +
+	"\asurveys\x18\x10 \x01(\bR\asurveysJ\x04\b\b\x10\tJ\x04\b\f\x10\rJ\x04\b\r\x10\x0eJ\x04\b\x0f\x10\x10\"f\n" +
 	"\fTenantDigest\x12\x16\n" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12\x16\n" +
 	"\x06period\x18\x02 \x03(\x03R\x06period\x12\x14\n" +

@@ -132,7 +132,6 @@ type SurveyResponse struct {
 	Differences   map[string]int64      `protobuf:"bytes,8,rep,name=differences,proto3" json:"differences,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
 	Silent        []string              `protobuf:"bytes,9,rep,name=silent,proto3" json:"silent,omitempty"`                                                                            // the replicas that did not respond, or are too slow to wait for
 	Blocks        map[string]*BlockList `protobuf:"bytes,10,rep,name=blocks,proto3" json:"blocks,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"` // by id, see SumsResponse.blocks
-	MisplacedAge  int64                 `protobuf:"varint,11,opt,name=misplaced_age,json=misplacedAge,proto3" json:"misplaced_age,omitempty"`                                          // the lowest of all members
 	Calm          bool                  `protobuf:"varint,12,opt,name=calm,proto3" json:"calm,omitempty"`                                                                              // every replica has responded, and none is slow
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -238,13 +237,6 @@ func (x *SurveyResponse) GetBlocks() map[string]*BlockList {
 	return nil
 }
 
-func (x *SurveyResponse) GetMisplacedAge() int64 {
-	if x != nil {
-		return x.MisplacedAge
-	}
-	return 0
-}
-
 func (x *SurveyResponse) GetCalm() bool {
 	if x != nil {
 		return x.Calm
@@ -261,7 +253,7 @@ type Member struct {
 	Owners        uint64                 `protobuf:"fixed64,4,opt,name=owners,proto3" json:"owners,omitempty"`
 	Shards        uint64                 `protobuf:"fixed64,5,opt,name=shards,proto3" json:"shards,omitempty"`
 	Placement     *Placement             `protobuf:"bytes,6,opt,name=placement,proto3" json:"placement,omitempty"`
-	Thin          bool                   `protobuf:"varint,7,opt,name=thin,proto3" json:"thin,omitempty"` // it knows of spans with few copies, which only a DigestResponse describes
+	Disk          uint64                 `protobuf:"fixed64,8,opt,name=disk,proto3" json:"disk,omitempty"` // as in DigestResponse
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -338,11 +330,11 @@ func (x *Member) GetPlacement() *Placement {
 	return nil
 }
 
-func (x *Member) GetThin() bool {
+func (x *Member) GetDisk() uint64 {
 	if x != nil {
-		return x.Thin
+		return x.Disk
 	}
-	return false
+	return 0
 }
 
 type SumsRequest struct {
@@ -422,7 +414,6 @@ type SumsResponse struct {
 	Pairs         []*PairSum             `protobuf:"bytes,5,rep,name=pairs,proto3" json:"pairs,omitempty"`
 	Moves         map[string]int64       `protobuf:"bytes,6,rep,name=moves,proto3" json:"moves,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"` // by id: when that replica last became an owner of spans that were here already
 	Blocks        []string               `protobuf:"bytes,7,rep,name=blocks,proto3" json:"blocks,omitempty"`                                                                          // of the tenant, as in DigestResponse
-	MisplacedAge  int64                  `protobuf:"varint,8,opt,name=misplaced_age,json=misplacedAge,proto3" json:"misplaced_age,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -504,13 +495,6 @@ func (x *SumsResponse) GetBlocks() []string {
 		return x.Blocks
 	}
 	return nil
-}
-
-func (x *SumsResponse) GetMisplacedAge() int64 {
-	if x != nil {
-		return x.MisplacedAge
-	}
-	return 0
 }
 
 type PeriodSum struct {
@@ -648,7 +632,7 @@ const file_survey_proto_rawDesc = "" +
 	"\x05since\x18\x04 \x01(\x03R\x05since\x12\x17\n" +
 	"\amax_age\x18\x05 \x01(\x03R\x06maxAge\x12\x16\n" +
 	"\x06ticket\x18\x06 \x01(\x06R\x06ticket\x12\x16\n" +
-	"\x06roster\x18\a \x01(\x06R\x06roster\"\xca\x04\n" +
+	"\x06roster\x18\a \x01(\x06R\x06roster\"\xab\x04\n" +
 	"\x0eSurveyResponse\x12\x14\n" +
 	"\x05since\x18\x01 \x01(\x03R\x05since\x12\x14\n" +
 	"\x05until\x18\x02 \x01(\x03R\x05until\x12\x1a\n" +
@@ -660,15 +644,14 @@ const file_survey_proto_rawDesc = "" +
 	"\vdifferences\x18\b \x03(\v20.ringctl.peer.v1.SurveyResponse.DifferencesEntryR\vdifferences\x12\x16\n" +
 	"\x06silent\x18\t \x03(\tR\x06silent\x12C\n" +
 	"\x06blocks\x18\n" +
-	" \x03(\v2+.ringctl.peer.v1.SurveyResponse.BlocksEntryR\x06blocks\x12#\n" +
-	"\rmisplaced_age\x18\v \x01(\x03R\fmisplacedAge\x12\x12\n" +
+	" \x03(\v2+.ringctl.peer.v1.SurveyResponse.BlocksEntryR\x06blocks\x12\x12\n" +
 	"\x04calm\x18\f \x01(\bR\x04calm\x1a>\n" +
 	"\x10DifferencesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\x03R\x05value:\x028\x01\x1aU\n" +
 	"\vBlocksEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x120\n" +
-	"\x05value\x18\x02 \x01(\v2\x1a.ringctl.peer.v1.BlockListR\x05value:\x028\x01\"\xcc\x01\n" +
+	"\x05value\x18\x02 \x01(\v2\x1a.ringctl.peer.v1.BlockListR\x05value:\x028\x01J\x04\b\v\x10\f\"\xd2\x01\n" +
 	"\x06Member\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x18\n" +
 	"\astarted\x18\x02 \x01(\x03R\astarted\x12\x1a\n" +
@@ -676,12 +659,12 @@ const file_survey_proto_rawDesc = "" +
 	"\x06owners\x18\x04 \x01(\x06R\x06owners\x12\x16\n" +
 	"\x06shards\x18\x05 \x01(\x06R\x06shards\x128\n" +
 	"\tplacement\x18\x06 \x01(\v2\x1a.ringctl.peer.v1.PlacementR\tplacement\x12\x12\n" +
-	"\x04thin\x18\a \x01(\bR\x04thin\"\x80\x01\n" +
+	"\x04disk\x18\b \x01(\x06R\x04diskJ\x04\b\a\x10\b\"\x80\x01\n" +
 	"\vSumsRequest\x12)\n" +
 	"\x04role\x18\x01 \x01(\x0e2\x15.ringctl.peer.v1.RoleR\x04role\x12\x16\n" +
 	"\x06tenant\x18\x02 \x01(\tR\x06tenant\x12\x14\n" +
 	"\x05since\x18\x03 \x01(\x03R\x05since\x12\x18\n" +
-	"\aperiods\x18\x04 \x03(\x03R\aperiods\"\x82\x03\n" +
+	"\aperiods\x18\x04 \x03(\x03R\aperiods\"\xe3\x02\n" +
 	"\fSumsResponse\x12/\n" +
 	"\x06member\x18\x01 \x01(\v2\x17.ringctl.peer.v1.MemberR\x06member\x12\x10\n" +
 	"\x03now\x18\x02 \x01(\x03R\x03now\x12\x12\n" +
@@ -689,12 +672,11 @@ const file_survey_proto_rawDesc = "" +
 	"\aperiods\x18\x04 \x03(\v2\x1a.ringctl.peer.v1.PeriodSumR\aperiods\x12.\n" +
 	"\x05pairs\x18\x05 \x03(\v2\x18.ringctl.peer.v1.PairSumR\x05pairs\x12>\n" +
 	"\x05moves\x18\x06 \x03(\v2(.ringctl.peer.v1.SumsResponse.MovesEntryR\x05moves\x12\x16\n" +
-	"\x06blocks\x18\a \x03(\tR\x06blocks\x12#\n" +
-	"\rmisplaced_age\x18\b \x01(\x03R\fmisplacedAge\x1a8\n" +
+	"\x06blocks\x18\a \x03(\tR\x06blocks\x1a8\n" +
 	"\n" +
 	"MovesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\x03R\x05value:\x028\x01\"S\n" +
+	"\x05value\x18\x02 \x01(\x03R\x05value:\x028\x01J\x04\b\b\x10\t\"S\n" +
 	"\tPeriodSum\x12\x16\n" +
 	"\x06period\x18\x01 \x01(\x03R\x06period\x12\x18\n" +
 	"\abalance\x18\x02 \x01(\x06R\abalance\x12\x14\n" +

@@ -1,0 +1,306 @@
+package register
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/cespare/xxhash/v2"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
+	"github.com/ringctl/ringctl/engine/internal/support/census"
+	"github.com/ringctl/ringctl/engine/internal/support/gap"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
+)
+
+// Gossip and the bucket bring a record sooner or later, which is too late for a query. So processes also exchange
+// records directly. A replica tells more than half of the witnesses of its ring before it acknowledges a span under a
+// new record, and a query first hears from at least half of them. One witness is in both halves.
+
+const (
+	// callTimeout bounds one exchange. It is long, because a query fails if most witnesses are slower.
+	callTimeout = 5 * time.Second
+	// patience bounds the wait for witnesses and for the bucket, if a replica can do without them.
+	patience = time.Second
+)
+
+// witness is a disk whose process keeps the records of its ring: a member of that ring, or an open disk that is absent.
+type witness struct {
+	disk, ring, addr string
+	isHealthy        bool
+}
+
+// witnesses returns the witnesses of all rings in a view. The caller holds mu.
+func (r *Register) witnesses(v View) (all []witness) {
+	now := time.Now()
+	for _, d := range r.look(v) {
+		if !d.InRing && d.State == ringapi.HolderHolds && ringapi.HolderIsOpen(&d.Holder) {
+			all = append(all, witness{disk: d.Disk, ring: d.Ring, addr: r.records[d.Disk].Addr})
+		}
+	}
+	for name, members := range v.rings() {
+		for _, i := range members.Undrained().Instances() {
+			all = append(all, witness{ringapi.DiskOf(&i), name, i.Addr, isHealthy(members, &i, now)})
+		}
+	}
+	return all
+}
+
+// responses has the witnesses that have responded. The value is false for a disk that is joining, which is no witness
+// yet, because it may lack earlier records, and queries may not know it.
+type responses map[witness]bool
+
+// lead returns how many more of the witnesses of a ring have responded than not, and the number of both.
+func (responded responses) lead(witnesses []witness, ringName string) (n, of int) {
+	for _, w := range witnesses {
+		switch counts, ok := responded[w]; {
+		case w.ring != ringName:
+		case counts:
+			n, of = n+1, of+1
+		case !ok:
+			n, of = n-1, of+1
+		}
+	}
+	return n, of
+}
+
+// areHalf reports whether at least half of the witnesses of a ring have responded.
+func (responded responses) areHalf(witnesses []witness, ringName string) bool {
+	n, _ := responded.lead(witnesses, ringName)
+	return n >= 0
+}
+
+// poll exchanges records with some witnesses. It returns the witnesses that have responded as soon as these are enough,
+// or when all calls have ended. The remaining calls go on, because a late response is still news.
+func (r *Register) poll(
+	ctx context.Context, witnesses []witness, news []entry, enough func(responded responses) bool,
+) responses {
+	byAddr, responded := map[string][]witness{}, responses{}
+	r.mu.Lock()
+	for _, w := range witnesses {
+		if o := r.owners[w.disk]; o != nil {
+			responded[w] = !o.isJoining()
+		} else if w.addr != "" {
+			byAddr[w.addr] = append(byAddr[w.addr], w)
+		}
+	}
+	r.mu.Unlock()
+	results := make(chan responses, len(byAddr))
+	for addr, there := range byAddr {
+		go func() { results <- r.exchange(context.WithoutCancel(ctx), addr, there, news) }()
+	}
+	for pending := len(byAddr); pending > 0 && !enough(responded) && ctx.Err() == nil; pending-- {
+		select {
+		case found := <-results:
+			maps.Copy(responded, found)
+		case <-ctx.Done():
+		}
+	}
+	return responded
+}
+
+// pollAll gives all witnesses a moment to respond.
+func (r *Register) pollAll(ctx context.Context, witnesses []witness, news []entry) {
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	r.poll(ctx, witnesses, news, func(responses) bool { return false })
+}
+
+// exchange makes this process and the one at an address know the same records. It returns those of the expected
+// witnesses that are there.
+func (r *Register) exchange(ctx context.Context, addr string, expected []witness, news []entry) responses {
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	var theirs *peerpb.Records
+	found := responses{}
+	for _, full := range []bool{false, true} {
+		r.mu.Lock()
+		if full {
+			news = append(r.current(), news...)
+		}
+		ours := r.message(news, full)
+		for _, w := range expected {
+			if rec := r.records[w.disk]; rec != nil {
+				ours.Remembered[w.disk] = rec.count
+			}
+		}
+		r.mu.Unlock()
+		var err error
+		if theirs, err = r.cfg.Exchange(ctx, addr, ours); status.Code(err) == codes.Unimplemented {
+			for _, w := range expected { // the previous release, which learns the records from the ring
+				found[w] = true
+			}
+			return found
+		}
+		if err != nil {
+			return nil
+		}
+		r.mu.Lock()
+		_, err = r.receive(theirs)
+		isSame := theirs.GetDigest() == r.digest()
+		r.mu.Unlock()
+		if err != nil {
+			return nil
+		}
+		if isSame {
+			break
+		}
+	}
+	for _, w := range expected {
+		if _, ok := theirs.GetCounts()[w.disk]; ok {
+			found[w] = !slices.Contains(theirs.GetJoining(), w.disk)
+		}
+	}
+	return found
+}
+
+// Exchange serves the call of another process. What it learns is on its disk before it responds.
+func (r *Register) Exchange(_ context.Context, theirs *peerpb.Records) (*peerpb.Records, error) {
+	r.mu.Lock()
+	remembered := map[string]int64{}
+	for disk := range theirs.GetCounts() { // before receive replaces them
+		if rec := r.records[disk]; rec != nil {
+			remembered[disk] = rec.count
+		}
+	}
+	received, err := r.receive(theirs)
+	var news []entry
+	if theirs.GetFull() {
+		news = r.current()
+	}
+	for i := range received {
+		if rec := r.records[received[i].Disk]; objectOf(&rec.Holder).compare(objectOf(&received[i].Holder)) > 0 {
+			news = append(news, rec.entry)
+		}
+	}
+	ours := r.message(news, false)
+	r.mu.Unlock()
+	ours.Remembered = remembered
+	if len(received) > 0 {
+		r.saveFile()
+	}
+	return ours, err
+}
+
+// message returns a message with some records. The caller holds mu.
+func (r *Register) message(news []entry, full bool) *peerpb.Records {
+	m := &peerpb.Records{Digest: r.digest(), Full: full, Counts: map[string]int64{}, Remembered: map[string]int64{}}
+	for disk, o := range r.owners {
+		m.Counts[disk] = o.id.count
+		if o.isJoining() {
+			m.Joining = append(m.Joining, disk)
+		}
+	}
+	if len(news) > 0 {
+		m.Records, _ = json.Marshal(news) // the times of a record are valid
+	}
+	return m
+}
+
+// receive learns what a message says, and returns its records. The caller holds mu.
+func (r *Register) receive(m *peerpb.Records) (received []entry, _ error) {
+	if len(m.GetRecords()) > 0 {
+		if err := json.Unmarshal(m.GetRecords(), &received); err != nil {
+			return nil, status.Errorf(codes.InvalidArgument, "malformed records of disks: %v", err)
+		}
+	}
+	for i := range received {
+		if !objectName.MatchString(objectOf(&received[i].Holder).name()) {
+			return nil, status.Errorf(codes.InvalidArgument, "malformed record of disk %q", received[i].Disk)
+		}
+		r.learn(&received[i])
+	}
+	for disk, count := range m.GetRemembered() {
+		r.learnCount(disk, count)
+	}
+	for disk, count := range m.GetCounts() {
+		if rec := r.records[disk]; rec != nil {
+			rec.heardAt = time.Now()
+		}
+		r.learnCount(disk, count)
+	}
+	return received, nil
+}
+
+// current returns the records that count. The caller holds mu.
+func (r *Register) current() (all []entry) {
+	for _, rec := range r.records {
+		if r.counts(rec) {
+			all = append(all, rec.entry)
+		}
+	}
+	return all
+}
+
+// digest is the same in two processes that would judge a result alike. It leaves out what changes every few minutes in
+// the record of an open disk. The caller holds mu.
+func (r *Register) digest() (sum uint64) {
+	for _, rec := range r.records {
+		if r.counts(rec) {
+			sum += rec.digest
+		}
+	}
+	return sum
+}
+
+func digestOf(h *ringapi.Holder) uint64 {
+	version := h.Version
+	if h.State == ringapi.HolderHolds && ringapi.HolderIsOpen(h) {
+		version = 0
+	}
+	return xxhash.Sum64String(fmt.Sprint(h.Disk, " ", version, h.State, h.Copies, h.ZoneAware))
+}
+
+// Ask returns nil when this process knows every record under which a span was acknowledged before the call.
+//
+// Half of the witnesses of each ring must respond, also of those of which the responses tell. The bucket can stand in
+// only for witnesses without an open record, because a replica also fences a record while the bucket is down.
+func (r *Register) Ask(ctx context.Context) error {
+	v, responded := r.cfg.View(), responses{}
+	var witnesses []witness
+	areHalf := func(more responses) bool {
+		maps.Copy(responded, more)
+		return responded.areHalf(witnesses, ringapi.HeldByIngesters) && responded.areHalf(witnesses, ringapi.HeldByLiveStores)
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for {
+		asked := witnesses
+		witnesses = r.witnesses(v)
+		unasked := slices.DeleteFunc(slices.Clone(witnesses), func(w witness) bool { return slices.Contains(asked, w) })
+		if areHalf(nil) || len(unasked) == 0 {
+			break
+		}
+		r.mu.Unlock()
+		pending := slices.DeleteFunc(slices.Clone(witnesses), func(w witness) bool { return responded[w] })
+		maps.Copy(responded, r.poll(ctx, pending, nil, areHalf))
+		r.mu.Lock()
+	}
+	failure := r.failure
+	if areHalf(nil) && !r.readAt.IsZero() {
+		return nil
+	}
+	if failure == nil {
+		r.mu.Unlock()
+		failure = r.read(ctx)
+		r.mu.Lock()
+	}
+	if failure != nil {
+		return gap.FromError(gap.Unlisted, "the records of absent replicas", failure)
+	}
+	witnesses = r.witnesses(v)
+	silent := slices.DeleteFunc(r.look(v), func(d census.Disk) bool {
+		isSilent := func(w witness) bool { return w.disk == d.Disk && !responded[w] }
+		return d.State != ringapi.HolderHolds || d.InKafka || responded.areHalf(witnesses, d.Ring) ||
+			!slices.ContainsFunc(witnesses, isSilent)
+	})
+	if len(silent) > 0 {
+		return census.Gaps(silent)[0]
+	}
+	return nil
+}
