@@ -48,6 +48,9 @@ func generate(seed uint64) history {
 	if g.layout.replicas == 1 { // little else can happen to one node
 		moves = slices.Concat(moves[:2], storageTheme, storageTheme)
 	}
+	if g.layout.replicas > 1 {
+		moves = append(moves, choose(g, aimedMoves...), choose(g, aimedMoves...), choose(g, aimedMoves...))
+	}
 	if g.layout.kafka {
 		moves = append(moves, kafkaTheme...)
 	}
@@ -84,6 +87,8 @@ func (g *generator) chooseLayout() {
 	l.unregister, l.autoForget, l.oneSeed = g.chance(2), g.chance(6), g.chance(6)
 	l.shortWaits = l.replicas > 3 || !g.chance(8) // the default waits take several times as long
 	l.traffic = g.chance(2) && l.replicas > 1     // with traffic, all blocks end in the current window
+	l.noFlush = g.chance(3)
+	l.handover, l.slowGossip = !l.noFlush && g.chance(4), g.chance(4)
 	g.layout = l
 }
 

@@ -173,7 +173,7 @@ func (w *world) setFactor(s step) {
 	if w.lowestFactor() == 1 && !w.drainNode(ingesters[0]) {
 		return
 	}
-	w.factor = factor
+	w.factor, w.fewestCopies = factor, min(w.fewestCopies, factor)
 	for i, n := range slices.Concat(ingesters, w.nodesWhere(func(n *node) bool { return !n.replica })) {
 		if i > 0 && !w.poll(5*time.Minute, w.isNextStepSafe) {
 			w.note("  the doctor does not allow the restart of %s", n.name)

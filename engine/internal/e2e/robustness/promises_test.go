@@ -1,6 +1,7 @@
 package robustness
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -20,23 +21,6 @@ const (
 	resumeTime = 500 * time.Millisecond
 )
 
-// recoveryAfterLoss replaces recoveryTime if replicas or blocks are gone for good. Results are then marked until the
-// spans that these may have had must be in listed blocks.
-func (w *world) recoveryAfterLoss() time.Duration {
-	waits := w.layout.waits()
-	return recoveryTime + 2*waits.cut + 2*waits.poll
-}
-
-// recoveryOfQueries is longer than recoveryTime after a long outage. A replica then counts the spans that it has held
-// meanwhile only when every querier reads them from the bucket; see docs/decisions/0002.
-func (w *world) recoveryOfQueries() time.Duration {
-	keepLocal, since := w.layout.waits().keepLocal, w.promises.outageSince
-	if !since.IsZero() && time.Since(since) > keepLocal/2 {
-		return max(recoveryTime, min(5*time.Minute, keepLocal)+time.Minute)
-	}
-	return recoveryTime
-}
-
 // The kinds of requests.
 const (
 	writes = iota
@@ -52,10 +36,11 @@ type promises struct {
 	from      [2]time.Time // the end of the recovery
 	// outageSince is the start of the present faults. It is zero while all processes and the bucket work.
 	outageSince time.Time
-	// wiped are the nodes whose lost disk the others may not have made up for yet. If the faults exceed the margin
-	// meanwhile, spans may be lost, and queries may fail until an operator gives them up.
+	// soundSince is the end of the last faults. It is zero while some last.
+	soundSince time.Time
+	// wiped are the replicas whose lost disk the others may not have made up for yet. Only if they are a write quorum
+	// may spans be lost. Queries may then fail until an operator gives the spans up.
 	wiped         []*node
-	abandonedAt   time.Time
 	needsOperator bool
 }
 
@@ -76,31 +61,51 @@ func (w *world) reassess() {
 	p := &w.promises
 	beyond := w.isSplit() || w.exceedsMargin(func(n *node) bool { return n.condition != running })
 	mayLag := func(n *node) bool { return n.condition != running || time.Since(n.backAt) < recoveryTime }
-	p.wiped = slices.DeleteFunc(p.wiped, func(n *node) bool { return !n.replica || !mayLag(n) })
-	isThin := beyond || w.exceedsMargin(mayLag) || time.Since(p.abandonedAt) < recoveryTime
-	p.needsOperator = p.needsOperator || (len(p.wiped) > 0 && isThin)
+	if !p.soundSince.IsZero() && time.Since(p.soundSince) >= recoveryTime {
+		p.wiped = nil
+	}
+	p.needsOperator = p.needsOperator || w.isWriteQuorum(p.wiped)
 	beyond = beyond || !w.kafka.works()
 	hasLoss := p.needsOperator || (w.kafka != nil && w.kafka.mayHaveLost)
 	suspended := [2]bool{writes: beyond, queries: beyond || hasLoss || w.stores["traces"].condition != bucketUp}
-	recovery := [2]time.Duration{writes: recoveryTime, queries: w.recoveryOfQueries()}
 	for kind := range suspended {
 		if p.suspended[kind] && !suspended[kind] {
-			p.excuse(recovery[kind], kind)
+			p.excuse(recoveryTime, kind)
 		}
 	}
 	p.suspended = suspended
 	// A replica that has just returned may not have caught up.
 	if w.exceedsMargin(mayLag) {
-		p.excuse(recovery[writes], writes)
-		p.excuse(recovery[queries], queries)
+		p.excuse(recoveryTime, writes, queries)
 	}
 	switch isSound := w.isWhole() && w.stores["traces"].condition == bucketUp && w.kafka.works(); {
 	case isSound:
-		p.outageSince = time.Time{}
+		p.outageSince, p.soundSince = time.Time{}, cmp.Or(p.soundSince, time.Now())
 	case p.outageSince.IsZero():
-		p.outageSince = time.Now()
+		p.outageSince, p.soundSince = time.Now(), time.Time{}
 	}
 	w.watch = &watch{doubts: map[series]time.Time{}}
+}
+
+// loseDisk records that the disk of a node that is down has lost its spans. That does not matter after an upload, or if
+// Kafka has the spans.
+func (w *world) loseDisk(n *node) {
+	if n.replica && !n.hasLeft && !w.layout.kafka {
+		w.promises.wiped = append(w.promises.wiped, n)
+	}
+}
+
+// isWriteQuorum reports whether some replicas may have acknowledged a span without any other.
+func (w *world) isWriteQuorum(nodes []*node) bool {
+	copies := w.fewestCopies
+	if w.layout.shape == shapePartitions {
+		copies = 1 // a partition goes on with the owners that are left
+	}
+	return slices.ContainsFunc(nodes, func(a *node) bool {
+		return copies == 1 || slices.ContainsFunc(nodes, func(b *node) bool {
+			return a != b && (a.zone == "" || a.zone != b.zone)
+		})
+	})
 }
 
 // isWhole reports whether all members run and reach each other.

@@ -112,7 +112,7 @@ func (w *world) bringBack(n *node) {
 func (w *world) wipe(s step) {
 	for _, n := range w.named(s, down) {
 		w.destroyDisk(n)
-		w.promises.wiped = append(w.promises.wiped, n)
+		w.loseDisk(n)
 	}
 	w.reassess()
 }
@@ -133,7 +133,7 @@ func (w *world) revert(s step) {
 	for _, n := range w.named(s, down) {
 		if n.snapshot != nil {
 			n.disk, n.snapshot, n.hasLeft = n.snapshot, nil, false
-			w.promises.wiped = append(w.promises.wiped, n)
+			w.loseDisk(n)
 		}
 	}
 	w.reassess()
@@ -161,9 +161,9 @@ func (w *world) abandon(s step) {
 	for _, n := range w.named(s, down) {
 		if w.canSpare(n) && w.forgetNode(n) {
 			w.destroyDisk(n)
-			w.promises.abandonedAt = time.Now()
+			w.loseDisk(n)
 			w.setCondition(n, retired)
-			w.promises.excuse(w.recoveryAfterLoss(), queries)
+			w.promises.excuse(recoveryTime, queries)
 		}
 	}
 }

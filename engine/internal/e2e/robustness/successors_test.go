@@ -21,7 +21,7 @@ func (w *world) roll(s step) {
 		}
 		next := w.addSuccessor(old)
 		if old.condition == down {
-			w.promises.wiped = append(w.promises.wiped, old)
+			w.loseDisk(old)
 			w.removeSafely([]*node{old})
 		} else if s.option("order") == "" {
 			w.terminate([]*node{old})
@@ -29,6 +29,10 @@ func (w *world) roll(s step) {
 		}
 		w.launch(next)
 		isReady := w.awaitReady([]*node{next})
+		if !isReady && old.condition == retired { // its dead predecessor is still in the ring
+			w.forgetNode(old)
+			isReady = w.awaitReady([]*node{next})
+		}
 		if old.condition == running && isReady {
 			w.terminate([]*node{old})
 		}

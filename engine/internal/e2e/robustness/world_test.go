@@ -32,18 +32,19 @@ type world struct {
 	options
 	began time.Time
 
-	layout      layout
-	factor      int // in the configuration files
-	nodes       []*node
-	foreign     []*node // of another cluster on the same bucket
-	network     *network
-	outside     *host // of users and operators, which reach both sides of a split
-	stores      map[string]*store
-	kafka       *broker // nil without the Kafka write path
-	root        string
-	tokenFile   string
-	directories int
-	clocks      clocks
+	layout       layout
+	factor       int // in the configuration files
+	fewestCopies int // the lowest factor so far
+	nodes        []*node
+	foreign      []*node // of another cluster on the same bucket
+	network      *network
+	outside      *host // of users and operators, which reach both sides of a split
+	stores       map[string]*store
+	kafka        *broker // nil without the Kafka write path
+	root         string
+	tokenFile    string
+	directories  int
+	clocks       clocks
 
 	model      spanModel
 	promises   promises
@@ -126,7 +127,7 @@ func scratchDirectory(t *testing.T) string {
 // open starts the cluster and its users.
 func (w *world) open() {
 	w.began, w.factor, w.counts = time.Now(), w.layout.factor, map[string]int{}
-	w.network = newNetwork()
+	w.fewestCopies, w.network = w.factor, newNetwork()
 	w.outside = &host{network: w.network, ip: netip.MustParseAddr("127.0.2.1")}
 	w.stores = map[string]*store{"traces": w.newBucket(), "backups": newStore()}
 	w.tokenFile = filepath.Join(w.root, "token")

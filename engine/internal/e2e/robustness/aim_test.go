@@ -1,0 +1,109 @@
+package robustness
+
+import (
+	"slices"
+	"strings"
+	"time"
+)
+
+// aimedMoves bring the cluster into a state in which few processes know something, and then take these processes away.
+// Their exports have many traces, so that nearly every set of owners gets some.
+var aimedMoves = []func(*generator){
+	(*generator).missPushes, (*generator).missPushes, (*generator).missRingChange, (*generator).firstSpans,
+	(*generator).olderSnapshots, (*generator).rollOut, (*generator).stopOnBadBucket,
+}
+
+// replicasInAnyOrder returns the names of the first replicas.
+func (g *generator) replicasInAnyOrder() (names []string) {
+	replicas := g.nodes[g.initial-g.layout.replicas : g.initial]
+	for _, i := range g.Perm(len(replicas)) {
+		names = append(names, replicas[i].name)
+	}
+	return names
+}
+
+// moment waits for less than a repair takes, or for a little more.
+func (g *generator) moment() {
+	g.wait(choose(g, 0, 0, 100*time.Millisecond, time.Second, 5*time.Second))
+}
+
+// strike takes nodes away, often with their disks, and queries the cluster before and after they return.
+func (g *generator) strike(names []string, repair string) {
+	g.addNodes(choose(g, "stop", "crash", "crash", "power-off"), names)
+	if g.chance(2) {
+		g.addNodes("wipe", names[:1+g.IntN(len(names))])
+	}
+	g.add("%s", repair)
+	choose(g, g.moment, g.pause)()
+	g.add("check")
+	g.addNodes("start", names)
+	g.pause()
+	g.add("check")
+}
+
+// missPushes fails the pushes to one replica, and takes away replicas that have got them.
+func (g *generator) missPushes() {
+	replicas := g.replicasInAnyOrder()
+	g.add("cut %s %s", replicas[0], choose(g, "", "front-0 front-1"))
+	g.export("traces=60")
+	g.moment()
+	g.strike(replicas[1:min(2+g.IntN(2), len(replicas))], "split")
+}
+
+// missRingChange adds ingesters while some processes get no gossip.
+func (g *generator) missRingChange() {
+	if g.layout.shape == shapePartitions {
+		g.missPushes()
+		return
+	}
+	for _, name := range slices.DeleteFunc(g.allNodes()[1:], func(string) bool { return g.chance(4) }) {
+		g.add("cut %s port=gossip", name)
+	}
+	g.add("bucket %s", choose(g, bucketUp, bucketDown))
+	for _, n := range g.nodes[g.initial:] {
+		g.add("start %s", n.name)
+	}
+	g.wait(10 * time.Second)
+	g.export("traces=60 via=" + g.nodes[0].name)
+	g.add("check")
+	g.add("split")
+	g.add("bucket %s", bucketUp)
+	g.pause()
+}
+
+// firstSpans ends a pause of the senders while the bucket is down, and takes replicas away at once.
+func (g *generator) firstSpans() {
+	g.rest()
+	g.add("bucket %s", choose(g, bucketDown, bucketHangs))
+	g.export("traces=60")
+	g.strike(g.replicasInAnyOrder()[:1+g.IntN(2)], "bucket up")
+}
+
+func (g *generator) olderSnapshots() {
+	names := g.replicasInAnyOrder()[:1+g.IntN(g.layout.replicas)]
+	g.addNodes("snapshot", names)
+	g.export("traces=60")
+	g.moment()
+	for _, verb := range []string{"crash", "revert", "start"} {
+		g.addNodes(verb, names)
+	}
+	g.pause()
+	g.add("check")
+}
+
+// rollOut gives all ingesters successors, sometimes while one of them is dead.
+func (g *generator) rollOut() {
+	names := g.replicasInAnyOrder()
+	g.export("traces=60")
+	if g.chance(3) {
+		g.add("crash %s", names[0])
+	}
+	g.add("roll %s %s", strings.Join(names, " "), choose(g, "", "order=surge"))
+	g.pause()
+}
+
+func (g *generator) stopOnBadBucket() {
+	g.export("traces=60")
+	g.add("bucket %s", choose(g, bucketCrawls, bucketPicky, bucketFlaky, bucketDown))
+	g.strike(g.replicasInAnyOrder()[:1+g.IntN(g.layout.replicas)], "bucket up")
+}
