@@ -281,6 +281,15 @@ func (r *Register) Ask(ctx context.Context) error {
 		maps.Copy(responded, r.poll(ctx, pending, nil, areHalf))
 		r.mu.Lock()
 	}
+	// A disk that the ring has just lost, or has never had, may be alive. No result may advise forgetting it then.
+	if unknown := slices.DeleteFunc(slices.Clone(witnesses), func(w witness) bool {
+		rec := r.records[w.disk]
+		return rec == nil || time.Since(rec.absentSince) >= patience || rec.responds()
+	}); len(unknown) > 0 {
+		r.mu.Unlock()
+		r.pollAll(ctx, unknown, nil)
+		r.mu.Lock()
+	}
 	failure := r.failure
 	if areHalf(nil) && !r.readAt.IsZero() {
 		return nil

@@ -82,7 +82,7 @@ func (r *Register) look(v View) (disks []census.Disk) {
 			}
 		}
 		d.InRing = member != nil
-		d.Responds = r.owners[rec.Disk] != nil || now.Sub(rec.heardAt) < 3*lookPeriod
+		d.Responds = r.owners[rec.Disk] != nil || rec.responds()
 		d.Serves = d.InRing && isHealthy(members, member, now) &&
 			(rec.Ring != ringapi.HeldByLiveStores || v.owns(rec.Partition, member.ID))
 		if rec.State == ringapi.HolderUploaded {
@@ -128,6 +128,9 @@ func (r *Register) learnPublished(rings map[string]*ring.Ring) map[string]*ring.
 func (r *Register) counts(rec *record) bool {
 	return mayHold(&rec.Holder) || (rec.State == ringapi.HolderUploaded && rec.uploadAge() < r.cfg.Listed)
 }
+
+// responds reports whether the process of a disk has answered a call just now.
+func (rec *record) responds() bool { return time.Since(rec.heardAt) < 3*lookPeriod }
 
 // maxSkew bounds the difference between the clocks of two processes.
 const maxSkew = time.Minute
