@@ -19,9 +19,9 @@ import (
 	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
-// changeWait bounds the time in which a query waits for a change of the rings to reach this process and the replicas.
-// A routine restart then delays a few queries instead of refusing them.
-const changeWait = 5 * time.Second
+// maxChangeWait bounds the time in which a query waits for a change of the rings to reach this process and the
+// replicas. A routine restart then delays a few queries instead of refusing them.
+const maxChangeWait = 5 * time.Second
 
 // copyWait bounds the time in which a query waits for replicas that are copying spans, if no other has them all. That
 // happens when all owners of some tokens are new.
@@ -39,53 +39,40 @@ func mayAwaitCopies(ctx context.Context, excluded Excluded, waited time.Duration
 	})
 }
 
-// changePauses separate the attempts within changeWait.
+// changePauses separate the attempts within maxChangeWait.
 var changePauses = backoff.Policy{First: 100 * time.Millisecond, Max: 800 * time.Millisecond}
 
-// queryReplicas queries the replicas of a plan and adds their responses to g. A request that counts each span once is
-// planned again without the replicas that failed or that could not confirm to have every span. It returns the plan of
-// the responses, or nil if the first round has sufficed.
+// queryReplicas queries the replicas of a plan and adds their responses to g. It returns the plan of the responses, or
+// nil if the first round has sufficed.
+//
+// Only two things lead to another round. A replica fails or refuses its tokens, and their other owners take them at
+// once. Or no plan can succeed while the ring changes, and the request waits for that change.
 func (q *Querier) queryReplicas(ctx context.Context, plan Plan, g *merger) (last *Plan) {
 	excluded, pauses, began := Excluded{}, 0, time.Now()
 	slow, doubt := q.laggards.slow(began), plan.doubt
+	changeWait := min(maxChangeWait, cmp.Or(q.cfg.MaxWait, maxChangeWait))
 	for ; ; last = &plan {
-		mayAbandon := time.Since(began) < min(changeWait, cmp.Or(q.cfg.MaxWait, changeWait))/2
+		mayAbandon := time.Since(began) < changeWait/2
 		r := q.round(ctx, plan, excluded, slow, g.q, mayAbandon)
 		q.declines.note(g.q.Tenant, r.excluded, time.Now())
-		goesOn := r.refused == nil && ctx.Err() == nil
-		waited := time.Since(began)
-		patient := goesOn && waited < cmp.Or(q.cfg.MaxWait, copyWait)
-		mayWait := patient && waited < changeWait
 		gaps := slices.Concat(plan.Missing, r.verdict.gaps())
 		if len(gaps) == 0 && doubt != nil {
 			gaps = []gap.Gap{gap.FromError(gap.Unlisted, "", doubt)}
 		}
-		switch {
-		case goesOn && r.otherView && mayAbandon: // the round has no results
-		case goesOn && r.endedByDecline:
-			excluded.add(r.excluded)
-			plan = q.plan(g.q, excluded)
+		goesOn, waited := r.refused == nil && ctx.Err() == nil, time.Since(began)
+		awaitsView := r.otherView && (mayAbandon || (waited < changeWait && !r.endedByDecline))
+		if goesOn && !awaitsView && g.q.CountOnce() && r.updateExclusions(excluded, len(gaps) > 0) {
+			plan, slow = q.plan(g.q, excluded), r.slow
 			continue
-		case goesOn && slow != nil && len(gaps) > 0 && hasCause(excluded, errSuspect): // the count needs them after all
-			slow = nil
-			maps.DeleteFunc(excluded, func(_ ReplicaKey, x Exclusion) bool { return errors.Is(x.Err, errSuspect) })
-			plan = q.plan(g.q, excluded)
-			continue
-		case mayWait && r.otherView: // gossip needs a moment to spread a change
-		case goesOn && g.q.CountOnce() && excluded.add(r.excluded):
-			plan = q.plan(g.q, excluded)
-			continue
-		case mayWait && plan.Settling && len(gaps) > 0,
-			patient && onlyUnconfirmed(gaps) && mayAwaitCopies(ctx, excluded, waited):
-			excluded = Excluded{}
-		default:
-			r.finish(g, gaps)
-			if len(plan.Replicas) == 0 || len(gaps) > 0 {
-				for _, x := range excluded { // the request fails if nothing else answers it, or if they were busy
-					g.miss(nil, x.Err)
-				}
-			}
+		}
+		awaitsReplicas := (waited < changeWait && plan.Settling && len(gaps) > 0) ||
+			(waited < cmp.Or(q.cfg.MaxWait, copyWait) && onlyUnconfirmed(gaps) && mayAwaitCopies(ctx, excluded, waited))
+		if !goesOn || (!awaitsView && !awaitsReplicas) {
+			r.finish(g, gaps, excluded)
 			return last
+		}
+		if !awaitsView {
+			excluded = Excluded{}
 		}
 		// Each round evaluates the query again, which takes time from the copying. The next one notices the end of ctx.
 		_ = clock.Sleep(ctx, max(changePauses.Delay(pauses), waited/6))
@@ -93,6 +80,17 @@ func (q *Querier) queryReplicas(ctx context.Context, plan Plan, g *merger) (last
 		plan = q.askAndPlan(ctx, g.q, excluded)
 		doubt = plan.doubt
 	}
+}
+
+// updateExclusions applies what a round of a count has shown, and reports whether another plan may do better. If the
+// result has gaps without the suspects, the count waits for them after all.
+func (r *round) updateExclusions(excluded Excluded, hasGaps bool) bool {
+	if r.endedByDecline || r.slow == nil || !hasGaps || !hasCause(excluded, errSuspect) {
+		return excluded.add(r.excluded) || r.endedByDecline
+	}
+	r.slow = nil
+	maps.DeleteFunc(excluded, func(_ ReplicaKey, x Exclusion) bool { return errors.Is(x.Err, errSuspect) })
+	return true
 }
 
 // hasCause reports whether a replica was excluded with an error.
@@ -107,12 +105,17 @@ func onlyUnconfirmed(gaps []gap.Gap) bool {
 }
 
 // finish adds the results of the last round to g.
-func (r *round) finish(g *merger, gaps []gap.Gap) {
+func (r *round) finish(g *merger, gaps []gap.Gap, excluded Excluded) {
 	g.addAll(&r.merger)
 	g.miss(gaps)
 	if r.refused != nil || len(r.verdict.needed) > 0 {
 		for _, key := range slices.SortedFunc(maps.Keys(r.excluded), ReplicaKey.compare) {
 			g.fail(gap.Unreachable, "recent spans of "+key.ID, r.excluded[key].Err)
+		}
+	}
+	if len(r.plan.Replicas) == 0 || len(gaps) > 0 {
+		for _, x := range excluded { // the request fails if nothing else answers it, or if they were busy
+			g.miss(nil, x.Err)
 		}
 	}
 }
