@@ -21,8 +21,8 @@ func newTracesLossesCommand(f *cli.Factory) *cobra.Command {
 		Use:   "losses",
 		Short: "List the spans that tempod has lost with damaged or absent disks",
 		Long: `List the replicas with spans that no other replica may have. STATE says whether the disk is damaged or absent.
-Queries about the time between FROM and TO then fail or are marked as partial, for every tenant, until you accept the
-loss with 'ringctl traces accept-loss'. An absent disk that was given up stays in the list for 30 days.`,
+Queries that may need these spans fail or are marked as partial, for every tenant, until you accept the loss with
+'ringctl traces accept-loss'. An absent disk that was given up stays in the list for 30 days.`,
 		Example: "  ringctl traces losses",
 		RunE: func(c *cobra.Command, _ []string) error {
 			api, err := o.API(c.Context())
