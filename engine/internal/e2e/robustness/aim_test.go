@@ -83,7 +83,11 @@ func (g *generator) olderSnapshots() {
 	names := g.replicasInAnyOrder()[:1+g.IntN(g.layout.replicas)]
 	g.addNodes("snapshot", names)
 	g.export("traces=60")
-	g.moment()
+	// Nothing outside the reverted disks can know of the spans sooner; see decision 0032.
+	g.wait(choose(g, 3*time.Second, 10*time.Second))
+	if len(names) == g.layout.replicas || g.layout.shape == shapePartitions {
+		g.wait(time.Minute)
+	}
 	for _, verb := range []string{"crash", "revert", "start"} {
 		g.addNodes(verb, names)
 	}
@@ -98,7 +102,7 @@ func (g *generator) rollOut() {
 	if g.chance(3) {
 		g.add("crash %s", names[0])
 	}
-	g.add("roll %s %s", strings.Join(names, " "), choose(g, "", "order=surge"))
+	g.add("roll %s then=forget %s", strings.Join(names, " "), choose(g, "", "order=surge"))
 	g.pause()
 }
 

@@ -148,6 +148,11 @@ func (w *world) rebuild(s step) {
 		w.destroyDisk(n)
 	}
 	w.split(step{"split"})
+	if w.kafka != nil { // the old topic belongs to the installation with the old bucket
+		w.setKafka(step{"kafka", "up"})
+		w.blocking(w.kafka.close)
+		w.startBroker()
+	}
 	w.stores = map[string]*store{"traces": w.newBucket(), "backups": w.stores["backups"]}
 	lost(w.model.spans)
 	for _, s := range w.model.spans {

@@ -9,18 +9,21 @@ import (
 // another name, another address and an empty disk, and only readiness holds the rollout up. With order=surge, the
 // successor is ready before the old process gets SIGTERM. A node that is down only gets a successor.
 //
-// The model goes on requiring all spans, and no operator helps.
+// The model goes on requiring all spans, and no operator helps. With then=forget, the operator removes the entries of
+// dead nodes at the end, because they use up the margin for writes. Ingesters that keep their entries at a stop expect
+// to return under their names, so they get no successors.
 func (w *world) roll(s step) {
-	if w.layout.shape == shapePartitions || (w.layout.noFlush && w.lowestFactor() < 3) {
+	if w.layout.shape == shapePartitions || (w.layout.noFlush && w.lowestFactor() < 3) || !w.layout.unregister {
 		return
 	}
-	var leaving []*node
+	var leaving, dead []*node
 	for _, old := range w.named(s, running, down) {
 		if !old.replica || w.isFixedSeed(old) {
 			continue
 		}
 		next := w.addSuccessor(old)
 		if old.condition == down {
+			dead = append(dead, old)
 			w.loseDisk(old)
 			w.removeSafely([]*node{old})
 		} else if s.option("order") == "" {
@@ -50,6 +53,11 @@ func (w *world) roll(s step) {
 		w.counts["successors"]++
 	}
 	w.retireLeavers(leaving)
+	for _, n := range dead {
+		if s.option("then") == "forget" {
+			w.forgetNode(n)
+		}
+	}
 }
 
 func (w *world) retireLeavers(nodes []*node) {
