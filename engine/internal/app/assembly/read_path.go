@@ -56,7 +56,7 @@ func (e *Engine) localSources(role peer.Role, q *query.Request) ([]columnar.Sour
 	if r == nil || readsKafkaFirst {
 		return nil, false
 	}
-	if r.Lost() != nil { // the replica marks its response
+	if r.Store().Loss() != nil { // the replica marks its response
 		return nil, false
 	}
 	return r.Sources(q), true

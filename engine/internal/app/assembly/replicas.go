@@ -181,7 +181,7 @@ func (e *Engine) keepRecord(name string, instance *membership.Instance, r *repli
 	}
 	c.Dir, c.Publish, c.Addr = filepath.Join(e.cfg.Storage.Trace.WAL.Path, name), instance.SetMarks, e.rings.Addr
 	c.Replica, c.Pushed, c.Damaged = r, r.Store(), r.Store().HasFoundDamage()
-	c.LongestExport = e.cfg.Distributor.Timeout
+	c.LongestExport, c.EndLoss = e.cfg.Distributor.Timeout, r.Store().EndNewLoss
 	own := e.register.Keep(c)
 	r.SetRecord(own)
 	e.life.Ready.Add("replaced disks of ring "+name, func() error {

@@ -84,7 +84,7 @@ func (l Local) AreNew(started time.Time) bool {
 func (l Local) LostSpans() string {
 	var losses []string
 	for _, r := range l {
-		if loss := r.Lost(); loss != nil {
+		if loss := r.Store().Loss(); loss != nil {
 			losses = append(losses, loss.String())
 		}
 	}

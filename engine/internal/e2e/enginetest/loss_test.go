@@ -4,9 +4,11 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"os"
+	"path/filepath"
 	"testing"
 
 	"github.com/ringctl/ringctl/internal/spans/traceapi"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 // TestLossIsListedAndAccepted damages the last acknowledged export of a single process.
@@ -48,4 +50,36 @@ func TestLossIsListedAndAccepted(t *testing.T) {
 	n.launch()
 	n.ready()
 	expectSearch(http.StatusOK)
+}
+
+// TestADamagedReplicaNeedsNoOperator damages the last export on one of three disks.
+func TestADamagedReplicaNeedsNoOperator(t *testing.T) {
+	testsize.OnlyLong(t)
+	c := newCluster(t)
+	for _, zone := range []string{"a", "b", "c"} {
+		c.add("all", "tempod-"+zone+"-0", zone)
+	}
+	for _, n := range c.nodes {
+		until(t, "it sees all three", func() error { return ringComplete(n, "/ingester/ring", 3) })
+		n.ready()
+	}
+	victim := c.nodes[1]
+	tr := newTraffic(t, func() string { return c.nodes[0].addr("otlp-http") }, byRing, "damaged")
+	if err := tr.send(t.Context(), rand.New(rand.NewPCG(5, 6)), 3, 5); err != nil {
+		t.Fatal(err)
+	}
+	tr.checkReplicated(victim.http, 3)
+	dir := filepath.Join(c.dir, victim.name)
+	until(t, "the disk has counted the export", func() error {
+		_, err := os.Stat(filepath.Join(dir, "wal", "ingester", "disk-count"))
+		return err
+	})
+	victim.kill()
+	if err := os.Truncate(lastSegment(t, dir), 30); err != nil {
+		t.Fatal(err)
+	}
+	c.launch(victim)
+	victim.ready()
+	c.nodes[0].kill()
+	api{victim.http, byRing}.allWhole(t, tr.acknowledged())
 }

@@ -94,16 +94,14 @@ func (o *Own) fence(ctx context.Context) {
 	defer r.mu.Unlock()
 	if now := &o.record; isFenced && now.Disk == h.Disk && ringapi.HolderIsOpen(now) &&
 		ringapi.SpreadOf(&h).Has(ringapi.SpreadOf(now)) {
-		o.fenced, o.wasFenced = ringapi.SpreadOf(&h), true
+		o.fenced, o.isWitness = ringapi.SpreadOf(&h), true
 		r.announce()
 	}
 }
 
 // isJoining reports whether the disk may not know the records that were fenced before it came. It learns them when it
 // fences its own record. The caller holds mu.
-func (o *Own) isJoining() bool {
-	return o.id.isNew && !o.wasFenced && o.record.State != ringapi.HolderEmpty && !o.record.InKafka
-}
+func (o *Own) isJoining() bool { return o.id.isNew && !o.isWitness && !o.record.InKafka }
 
 // handOver writes the records that the bucket lacks, before the own record ends. This replica may be the only witness
 // of a record that a query would ask, and a query that has read its last record asks it no more.

@@ -34,8 +34,10 @@ type OwnConfig struct {
 	Replica Replica
 	// Pushed has the spans that distributors send. FromKafka has those that the replica reads, and may be nil.
 	Pushed, FromKafka Store
-	// Damaged says that Pushed has found damaged files at this start.
+	// Damaged says that Pushed has found damaged files at this start. EndLoss is called if the record of the former ID
+	// stands for the lost spans, so that the replica need not mark its results.
 	Damaged bool
+	EndLoss func()
 	// UploadsAtEnd says that the replica uploads its spans when it stops.
 	UploadsAtEnd bool
 	// LongestExport is the time after which a distributor has given up an export.
@@ -63,7 +65,7 @@ type Own struct {
 	// fenced is at least as weak as each record that a query may take for the latest one. Its Copies are 0 unless every
 	// query knows that the disk is open.
 	fenced    ringapi.Spread
-	wasFenced bool // under this ID
+	isWitness bool // under this ID, it has fenced a record or has said that it needs none
 
 	spread   ringapi.Spread // of the ring, at the last update
 	weakAt   time.Time      // when a span with a weaker spread may last have arrived
@@ -83,7 +85,9 @@ func (r *Register) Keep(cfg OwnConfig) *Own {
 	defer r.mu.Unlock()
 	// A damaged disk is like a copy. But if the spans had no other copy, the replica marks results by itself.
 	if last := r.records[o.id.disk]; o.id.disk == "" || (cfg.Damaged && (last == nil || last.Copies > 1)) {
-		o.renew()
+		if o.renew() && last != nil && mayHold(&last.Holder) {
+			cfg.EndLoss()
+		}
 	}
 	r.owners[o.id.disk] = o
 	known := cmp.Or(r.records[o.id.disk], &record{entry: entry{Holder: ringapi.Holder{Disk: o.id.disk}}})
@@ -93,14 +97,15 @@ func (r *Register) Keep(cfg OwnConfig) *Own {
 	return o
 }
 
-// renew gives the disk a new ID. The caller holds mu.
-func (o *Own) renew() {
+// renew gives the disk a new ID, and reports whether that is stored. The caller holds mu.
+func (o *Own) renew() bool {
 	delete(o.r.owners, o.id.disk)
 	var err error
 	if o.id, err = o.id.renewed(); err != nil {
 		o.r.log.Warn("cannot store the ID of the disk, so the next start will look like a new disk", "err", err)
 	}
-	o.r.owners[o.id.disk], o.isCopy, o.wasFenced, o.fenced = o, false, false, ringapi.Spread{}
+	o.r.owners[o.id.disk], o.isCopy, o.isWitness, o.fenced = o, false, false, ringapi.Spread{}
+	return err == nil
 }
 
 // Run keeps the record up to date until ctx ends. It then writes the last record.
@@ -112,8 +117,9 @@ func (o *Own) Run(ctx context.Context) error {
 	for ctx.Err() == nil {
 		o.update()
 		o.fence(ctx)
-		if o.pause(ctx, lookPeriod) {
-			o.spreadCount(ctx)
+		isDue := o.pause(ctx, lookPeriod)
+		o.spreadCount(ctx, isDue)
+		if isDue {
 			o.settle(ctx)
 		}
 	}
@@ -155,22 +161,29 @@ const idleTurns = 10
 
 // spreadCount raises the count if spans have arrived, and tells it to the next two witnesses, also at the following
 // updates. Their responses show too if others have closed the record while they could not reach this disk.
-func (o *Own) spreadCount(ctx context.Context) {
+//
+// The first span after a pause does not wait until an update is due, because the last count may be days old.
+func (o *Own) spreadCount(ctx context.Context, isDue bool) {
 	r := o.r
 	r.mu.Lock()
 	id, arrivals := o.id, o.arrivals
+	hasArrivals := arrivals != o.counted && (isDue || o.idle > 0)
+	if hasArrivals {
+		o.idle = 0
+	} else if isDue {
+		o.idle++
+	}
+	isDue = hasArrivals || (isDue && (o.idle <= 2 || o.idle%idleTurns == 0))
 	r.mu.Unlock()
-	o.idle++
-	if arrivals != o.counted {
+	if !isDue {
+		return
+	}
+	if hasArrivals {
 		if next, err := id.storeNextCount(); err == nil { // a full disk is reported by the store
 			r.mu.Lock()
 			o.id.first, o.id.count, o.counted = cmp.Or(id.first, next), next, arrivals
 			r.mu.Unlock()
 		}
-		o.idle = 0
-	}
-	if o.idle > 2 && o.idle%idleTurns != 0 {
-		return
 	}
 	others := slices.DeleteFunc(o.witnesses(), func(w witness) bool { return w.disk == id.disk })
 	o.turn += 2
@@ -185,6 +198,9 @@ func (o *Own) NoteArrival() {
 	o.r.mu.Lock()
 	defer o.r.mu.Unlock()
 	o.arrivals++
+	if o.idle > 0 {
+		nudge(o.wake)
+	}
 }
 
 // extent is a range of timestamps. The zero value is empty.
@@ -312,7 +328,7 @@ func (o *Own) change(h ringapi.Holder) {
 		o.fenced = ringapi.Spread{Copies: max(o.fenced.Copies, h.Copies), ZoneAware: o.fenced.ZoneAware || h.ZoneAware}
 	}
 	h.Version = max(time.Now().UnixMilli(), known.Version+1)
-	o.record = h
+	o.record, o.isWitness = h, o.isWitness || h.State == ringapi.HolderEmpty
 	r.learn(&entry{Holder: h, Addr: o.cfg.Addr, Count: o.id.count}).isDue = true
 	marks := ringapi.HolderMarks(&h)
 	o.cfg.Replica.NoteDisk(marks[ring.MarkDisk])

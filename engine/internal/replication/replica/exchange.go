@@ -249,7 +249,6 @@ func (c *core) noteProcess(x *exchange, d *peerpb.DigestResponse, now time.Time)
 	l, before := x.link, x.link.process
 	p := peerProcess{started: peerTime(d.GetStarted()), disk: d.GetDisk()}
 	p.ahead = time.Duration(d.GetNow() - now.UnixNano())
-	p.keptSince = peerTime(d.GetComplete()).here(p.ahead)
 	l.process = p
 	if p.started != before.started {
 		l.agreement = agreement{}

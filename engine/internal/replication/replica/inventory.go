@@ -50,7 +50,7 @@ func (r *Replica) Inspect(ctx context.Context, req *peerpb.InspectRequest) (*pee
 			}
 		}
 	}
-	loss := r.Lost()
+	loss := r.store.Loss()
 	if loss == nil {
 		return response, nil
 	}

@@ -50,10 +50,9 @@ type link struct {
 
 // peerProcess describes the peer as of its last response.
 type peerProcess struct {
-	started   peerTime
-	disk      uint64        // see [Reconciler.NoteDisk]
-	keptSince time.Time     // its Store.CompleteSince, by the clock of this replica
-	ahead     time.Duration // its clock of this replica's
+	started peerTime
+	disk    uint64        // see [Reconciler.NoteDisk]
+	ahead   time.Duration // its clock of this replica's
 }
 
 // mark is the time at which a comparison began, and the epoch of the core at that time.

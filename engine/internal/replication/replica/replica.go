@@ -137,7 +137,9 @@ func (r *Replica) Query(ctx context.Context, q *query.Request) (*query.Response,
 	if missing != nil {
 		response.SetUnconfirmed(missing)
 	}
-	response.AddGaps(r.lossGaps(q)...)
+	if loss := r.store.Loss(); loss != nil && loss.Touches(q.TimeRange()) {
+		response.AddGaps(gap.New(gap.Unreadable, "recent spans of %s: %s; see: ringctl doctor", r.cfg.ID, loss))
+	}
 	return response, nil
 }
 
@@ -212,7 +214,6 @@ func (r *Replica) FlushRequested() bool { return r.flush.Load() }
 func (r *Replica) Run(ctx context.Context) error {
 	var wg sync.WaitGroup
 	wg.Go(func() { r.reconcile(ctx) })
-	wg.Go(func() { r.followLoss(ctx) })
 	wg.Go(func() { r.coverPeriodically(ctx) })
 	err := r.store.Run(ctx)
 	wg.Wait()

@@ -56,6 +56,16 @@ func (s *Store) AcceptLoss() error {
 	return nil
 }
 
+// EndNewLoss forgets the loss, unless a part of it is from an earlier start.
+func (s *Store) EndNewLoss() {
+	if s.hadLoss {
+		return
+	}
+	if err := s.AcceptLoss(); err != nil {
+		s.log.Error("recent spans: results stay marked", "err", err)
+	}
+}
+
 // loadLoss reads the loss of earlier starts. One that cannot be read concerns all times.
 func (s *Store) loadLoss() {
 	loss := new(Loss)
@@ -67,6 +77,7 @@ func (s *Store) loadLoss() {
 		loss = allTimes.loss(time.Time{}, 0)
 	}
 	s.loss.Store(loss)
+	s.hadLoss = true
 }
 
 // noteLogDamage adds the times that the log covers to the loss. lastWrite is that of the log, zero if it is unknown.

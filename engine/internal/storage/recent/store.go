@@ -43,6 +43,7 @@ type Store struct {
 	fullLogged atomic.Int64  // when a failure for a full disk was last logged; Unix ns
 	lastWrite  writeOutcome
 	damaged    bool      // a restart found damage
+	hadLoss    bool      // an earlier one did, and its loss still stands
 	complete   time.Time // see CompleteSince
 	loss       atomic.Pointer[Loss]
 	times      logTimes
