@@ -5,7 +5,9 @@ import (
 	"encoding/binary"
 	"fmt"
 	"reflect"
+	"slices"
 	"sort"
+	"time"
 
 	"github.com/ringctl/ringctl/internal/spans/trace"
 )
@@ -204,7 +206,10 @@ func (t *traceModel) tree() {
 }
 
 func (t *traceModel) parentOf(s *span) *span {
-	if s.kind == 2 {
+	isNearClient := func(c *span) bool {
+		return c.id == s.id && c.kind == 3 && max(c.start-s.start, s.start-c.start) <= int64(time.Minute)
+	}
+	if s.kind == 2 && (s.parentID != 0 || slices.ContainsFunc(t.spans, isNearClient)) {
 		for _, c := range t.spans {
 			if c != s && c.id == s.id && c.kind == 3 {
 				return c

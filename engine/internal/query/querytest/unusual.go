@@ -73,7 +73,8 @@ func (d *distorter) Span(raw []byte) error {
 		s.Kind = trace.SpanKindClient
 		d.out.AddSpan(&s)
 		s.Kind, s.ParentID, s.Name = trace.SpanKindServer, trace.SpanID{}, []byte("shared")
-		move([]time.Duration{time.Millisecond, wrongClock()}[d.r.Intn(2)])
+		aboutAMinute := time.Minute + time.Duration(d.r.Intn(2))
+		move([]time.Duration{time.Millisecond, wrongClock(), aboutAMinute, -aboutAMinute}[d.r.Intn(4)])
 	case 5:
 		d.out.AddSpan(&s)
 		move(wrongClock())

@@ -23,8 +23,6 @@ type Block struct {
 	ID     string
 	Extent Extent
 	Source columnar.Source
-	// FarTwins says that [FarTwins] has returned the hour of the summary. One block that says so is enough.
-	FarTwins bool
 }
 
 // Build returns the summary of an hour, which lies in the folder of the first block. limit returns the most bytes for

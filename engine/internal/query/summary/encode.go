@@ -34,8 +34,7 @@ func (c *counter) encode(blocks []Block, limit int) (Name, []byte) {
 	}
 	if name.contents != 0 {
 		fractions := slices.ContainsFunc(c.series, func(x *series) bool { return x.weight != math.Floor(x.weight) })
-		name.contents |= soughtTwins | bit(c.names)*hasNames | bit(!fractions)*wholeWeights
-		name.contents |= bit(slices.ContainsFunc(blocks, func(b Block) bool { return b.FarTwins })) * hasFarTwins
+		name.contents |= bit(c.names)*hasNames | bit(!fractions)*wholeWeights
 	}
 	header := appendNumbers(nil, uint64(c.hour), name.contents, uint64(c.spans), bit(c.joined))
 	header = z.EncodeAll(slices.Concat(header, parts, lists), nil)

@@ -28,16 +28,7 @@ type Name struct {
 const (
 	hasNames     = 1 << 16 // series differ by the names of their spans
 	wholeWeights = 1 << 17 // no sampling weight has a fraction
-	hasFarTwins  = 1 << 18 // see [FarTwins]
-	soughtTwins  = 1 << 19 // the builder has looked for far twins, which releases up to 0.7.0 did not
 )
-
-// HasFarTwins reports whether the summary answers no test for roots; see [FarTwins].
-func (n Name) HasFarTwins() bool { return n.contents&hasFarTwins != 0 }
-
-// SoughtFarTwins reports whether [Name.HasFarTwins] can be trusted. Otherwise the summary answers no test for roots
-// either. A summary without content answers nothing anyway.
-func (n Name) SoughtFarTwins() bool { return n.contents == 0 || n.contents&soughtTwins != 0 }
 
 // String returns the name of the object below the folder of its tenant.
 func (n Name) String() string {

@@ -46,8 +46,6 @@ func (n *Needs) fits(name Name) bool {
 	switch {
 	case name.contents == 0, from >= to, n.Step == 0 && to-from < hour:
 		return false
-	case n.RootTest && (name.HasFarTwins() || !name.SoughtFarTwins()):
-		return false
 	case n.Names && name.contents&hasNames == 0, n.WholeWeights && name.contents&wholeWeights == 0:
 		return false
 	}

@@ -46,7 +46,7 @@ type continuation struct {
 	recent, boundary, far []Block       // far are the other old blocks in which traces are looked up
 	shares                [][]dedup.IDRange
 	// apart are the blocks that are left to summaries. These only count spans and test for roots, which gives the right
-	// result in each part of a trace without [summary.FarTwins], and the blocks share no span with the other blocks.
+	// result in each part of a trace, and the blocks share no span with the other blocks.
 	apart     []Block
 	summaries []string
 	known     map[uint64]checkedBatch // by key; also the batches that lack some of the blocks

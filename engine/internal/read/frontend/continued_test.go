@@ -63,7 +63,7 @@ func TestRandomQueriesOnContinuedTraces(t *testing.T) {
 	lines := 0
 	for seed := range int64(10) {
 		r := rand.New(rand.NewSource(seed))
-		s := scatterTraces(t, r, querytest.Random(seed, 40), true)
+		s := scatterTraces(t, r, querytest.Traces(seed, 40), true)
 		s.local, s.cached = seed%5 == 4, seed%3 == 1
 		for range testsize.Of(30) {
 			req := query.Request{Search: &search.Request{Query: querytest.RandomQuery(r), Limit: 10000}}
@@ -192,7 +192,7 @@ func TestLongTracesAreWhole(t *testing.T) {
 		s := longTraces(r).cluster(t, 1+r.Intn(3))
 		s.cached, s.local = seed%3 == 1, seed%7 == 3
 		for h := summary.Hour(querytest.Epoch/int64(time.Hour)) - 48; seed%2 == 0 && h.Start() < querytest.Epoch; h++ {
-			s.summaries = append(s.summaries, fmt.Sprintf("%d/summary-1-%x-0-b07ff-1-1", h, h))
+			s.summaries = append(s.summaries, fmt.Sprintf("%d/summary-1-%x-0-307ff-1-1", h, h))
 		}
 		s.beforeJob = func(job *query.Job) {
 			if !job.Recent && len(job.Summaries) > 0 {

@@ -30,7 +30,7 @@ func (hourlyBlocks) Overlapping(tenantID string, _, _ int64) (blocks []Block, _ 
 
 func (hourlyBlocks) summaries(tenantID string) (names []string) {
 	for h := lastSummarized; h > lastSummarized-168 && tenantID != "new" && tenantID != "small"; h-- {
-		names = append(names, fmt.Sprintf("%d/summary-1-%x-0-b07ff-1-1", h, h))
+		names = append(names, fmt.Sprintf("%d/summary-1-%x-0-307ff-1-1", h, h))
 	}
 	return names
 }

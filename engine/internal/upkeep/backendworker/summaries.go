@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"slices"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/bucket"
@@ -35,7 +34,6 @@ type summaryState struct {
 	checked map[summary.Name]summaryCheck
 	failed  map[summary.Hour]summaryCheck
 	late    map[summary.Hour]*lateSpans
-	twins   map[summary.Hour]bool // for which the build of any hour has found far twins
 }
 
 // summaryCheck has the digest of the blocks of an hour, and the time of the last check or of the next attempt.
@@ -67,7 +65,7 @@ func (w *Worker) summarize(ctx context.Context) (more bool, err error) {
 		}
 		w.summaries[t] = cmp.Or(before[t], &summaryState{
 			map[block.ID]summary.Extent{}, map[summary.Name]summaryCheck{}, map[summary.Hour]summaryCheck{},
-			map[summary.Hour]*lateSpans{}, map[summary.Hour]bool{},
+			map[summary.Hour]*lateSpans{},
 		})
 		s := &summarizer{summaryState: w.summaries[t], w: w, tenant: t, now: w.cfg.Now(), verifies: verifies}
 		failure := s.run(ctx)
@@ -91,9 +89,6 @@ type summarizer struct {
 	cache  *block.Cache
 	reads  bucket.Bucket
 
-	visible []*block.Meta
-	stored  []string // names of the summaries
-
 	verifies      bool // no summary was read only to check it in this cycle
 	changed, more bool
 }
@@ -105,7 +100,6 @@ func (s *summarizer) run(ctx context.Context) error {
 	}
 	rules, merges := s.w.tenantConfig(s.tenant)
 	visible := h.Visible()
-	s.visible, s.stored = visible, h.Summaries
 	hours := blocksByHour(s.now, visible, rules)
 	s.forget(visible, hours)
 	errs := []error{s.removeOutdated(ctx, h.Summaries, hours)}
@@ -142,43 +136,30 @@ func (s *summarizer) forget(visible []*block.Meta, hours map[summary.Hour]*hourB
 	}
 	s.extents = extents
 	maps.DeleteFunc(s.failed, func(h summary.Hour, _ summaryCheck) bool { return hours[h] == nil })
-	maps.DeleteFunc(s.twins, func(h summary.Hour, _ bool) bool { return hours[h] == nil })
 	maps.DeleteFunc(s.late, func(h summary.Hour, _ *lateSpans) bool { return hours[h] == nil })
 	maps.DeleteFunc(s.checked, func(n summary.Name, _ summaryCheck) bool { return !hours[n.Hour].has(n.Host) })
 }
 
 // removeOutdated leaves at most one summary for each hour, and marks those hours. It need not wait for readers, who
 // scan what they cannot find. The names and IDs of a deleted trace thus go as soon as its block is rewritten.
-//
-// A summary of an earlier release answers no test for roots, so it does not mark its hour. It serves the other queries
-// until the hour has a new summary.
 func (s *summarizer) removeOutdated(ctx context.Context, stored []string, hours map[summary.Hour]*hourBlocks) error {
 	var first error
-	var names, older []summary.Name
 	for _, text := range stored {
-		switch name, ok := summary.ParseName(text); {
-		case !ok: // of a later release
-		case name.SoughtFarTwins():
-			names = append(names, name)
-		default:
-			older = append(older, name)
+		name, ok := summary.ParseName(text)
+		if !ok { // of a later release
+			continue
 		}
-	}
-	for _, name := range slices.Concat(names, older) {
 		if b := hours[name.Hour]; b.has(name.Host) && !b.summarized {
 			current, err := s.isCurrent(ctx, name, b)
-			stays := current || err != nil
-			b.summarized, first = stays && name.SoughtFarTwins(), cmp.Or(first, err)
+			b.summarized, first = current || err != nil, cmp.Or(first, err)
 			if b.summarized {
 				s.noteSummarized(b)
-			}
-			if stays {
 				continue
 			}
 		}
 		s.changed = true
 		delete(s.checked, name)
-		first = cmp.Or(first, s.w.b.Delete(ctx, s.tenant+"/"+name.String()))
+		first = cmp.Or(first, s.w.b.Delete(ctx, s.tenant+"/"+text))
 	}
 	return first
 }
@@ -239,7 +220,11 @@ func (s *summarizer) open(ctx context.Context, m *block.Meta, h summary.Hour) (s
 	if known && !extent.Hours.Has(h) {
 		return summary.Block{ID: m.ID, Extent: extent}, nil
 	}
-	source, err := s.openBlock(ctx, m)
+	if s.cache == nil {
+		s.cache, s.reads = block.NewCache(summaryCache), s.w.backgroundReads()
+	}
+	options := block.OpenOptions{FewReads: s.w.cfg.Reads != nil, Cache: s.cache}
+	source, err := block.Open(ctx, s.reads, m.Tenant, m.ID, options)
 	if err == nil && !known {
 		extent, err = summary.Survey(ctx, source.Segments())
 	}
@@ -248,13 +233,6 @@ func (s *summarizer) open(ctx context.Context, m *block.Meta, h summary.Hour) (s
 	}
 	s.extents[m.ID] = extent
 	return summary.Block{ID: m.ID, Extent: extent, Source: source}, nil
-}
-
-func (s *summarizer) openBlock(ctx context.Context, m *block.Meta) (*block.Block, error) {
-	if s.cache == nil {
-		s.cache, s.reads = block.NewCache(summaryCache), s.w.backgroundReads()
-	}
-	return block.Open(ctx, s.reads, m.Tenant, m.ID, block.OpenOptions{FewReads: s.w.cfg.Reads != nil, Cache: s.cache})
 }
 
 func (s *summarizer) build(ctx context.Context, b *hourBlocks) (err error) {
@@ -267,10 +245,6 @@ func (s *summarizer) build(ctx context.Context, b *hourBlocks) (err error) {
 		}
 		size, spans = size+m.Bytes(), spans+m.Spans
 	}
-	if err := s.findFarTwins(ctx, b, inputs); err != nil {
-		return err
-	}
-	inputs[0].FarTwins = s.twins[b.hour]
 	name, data, err := summary.Build(ctx, b.hour, inputs, func(n int64) int {
 		return int(min(max(size/spans*n/summaryShare, smallSummary), maxSummary))
 	}, pause.Point)
@@ -282,7 +256,6 @@ func (s *summarizer) build(ctx context.Context, b *hourBlocks) (err error) {
 		return err
 	}
 	s.checked[name] = summaryCheck{name.Blocks, s.now}
-	s.stored = append(slices.Clip(s.stored), name.String())
 	s.w.log.Info("built a summary", "tenant", s.tenant, "hour", time.Unix(0, b.hour.Start()).UTC(),
 		"blocks", len(inputs), "bytes", len(data), "took", time.Since(began).Round(time.Millisecond))
 	return nil
