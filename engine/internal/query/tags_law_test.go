@@ -85,7 +85,7 @@ func TestTagsAgainstReference(t *testing.T) {
 				}
 			}
 			var start, end int64
-			if r.Intn(2) == 0 && (q == nil || !q.NeedsWholeTraces()) { // other spans of a trace may be out of range
+			if r.Intn(2) == 0 {
 				start = querytest.Epoch + r.Int63n(4*3600e9) - 3*3600e9
 				end = start + r.Int63n(3600e9)
 			}
