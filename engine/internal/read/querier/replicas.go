@@ -108,7 +108,8 @@ func onlyUnconfirmed(gaps []gap.Gap) bool {
 func (r *round) finish(g *merger, gaps []gap.Gap, excluded Excluded) {
 	g.addAll(&r.merger)
 	g.miss(gaps)
-	if r.refused != nil || len(r.verdict.needed) > 0 {
+	needsAll := len(r.plan.groups) == 0 && !r.q.CountOnce() // only the disks can show that a replica is dispensable
+	if r.refused != nil || len(r.verdict.needed) > 0 || needsAll {
 		for _, key := range slices.SortedFunc(maps.Keys(r.excluded), ReplicaKey.compare) {
 			g.fail(gap.Unreachable, "recent spans of "+key.ID, r.excluded[key].Err)
 		}
