@@ -63,7 +63,7 @@ func (g *group) isWeak() bool {
 	})
 }
 
-// verdict says whether a result is complete.
+// verdict holds the decision on whether a result is complete.
 type verdict struct {
 	needed []census.Disk // none if it is
 	// maxListAge is set if that holds only with the last blocks of disks that have stopped, see [query.Response].
