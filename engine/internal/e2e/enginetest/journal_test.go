@@ -16,7 +16,7 @@ func TestJournalOutlivesEveryProcess(t *testing.T) {
 	o.await("2 ACTIVE", "history", "replay")
 	victim.kill()
 	o.await("instance-health", "history", "show", "--problems")
-	o.run(0, "", "forget", "querier", "querier-1", "--yes", "--reason", "its machine is gone")
+	o.run(0, "", "forget", "querier", "querier-1", "--force", "--confirm", "querier-1", "--reason", "its machine is gone")
 	o.await("instance-gone", "history", "show")
 	front.stop()
 	c.nodes = c.nodes[:1]
