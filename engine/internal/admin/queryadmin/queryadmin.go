@@ -16,6 +16,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/engine/internal/read/querytrack"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 	"github.com/ringctl/ringctl/internal/spans/traceapi"
@@ -152,7 +153,8 @@ func (a *API) cancel(r *http.Request) (any, error) {
 	record := ringapi.Audit{Actor: a.Actor, Remote: r.RemoteAddr, Action: "cancel-query", Subject: "query " + id,
 		Reason: req.Reason}
 	err := a.Audit(r.Context(), record, func(rec *ringapi.Audit) error {
-		replies, missing := a.callAll(r.Context(), Call{Scope: a.ScopeOf(r), Cancel: id, Reason: req.Reason})
+		reason := model.Printable(req.Reason) // the caller of the query may print its error to a terminal
+		replies, missing := a.callAll(r.Context(), Call{Scope: a.ScopeOf(r), Cancel: id, Reason: reason})
 		for _, reply := range replies {
 			if q := reply.Cancelled; q != nil {
 				cancelled, rec.Subject = q, rec.Subject+" of tenant "+q.Tenant

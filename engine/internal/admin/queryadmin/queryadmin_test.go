@@ -30,7 +30,8 @@ func TestCancelsAtAnotherFrontend(t *testing.T) {
 	want := func(method, path string, status int, text string) {
 		t.Helper()
 		w := httptest.NewRecorder()
-		mux.ServeHTTP(w, httptest.NewRequest(method, "/api/queries"+path, strings.NewReader(`{"reason":"too slow"}`)))
+		body := strings.NewReader(`{"reason":"too slow\u001b[2J"}`)
+		mux.ServeHTTP(w, httptest.NewRequest(method, "/api/queries"+path, body))
 		if w.Code != status || !strings.Contains(w.Body.String(), text) {
 			t.Errorf("%s %s: got %d %s, want %d and %s", method, path, w.Code, w.Body, status, text)
 		}
@@ -46,10 +47,10 @@ func TestCancelsAtAnotherFrontend(t *testing.T) {
 		t.Fatal("another tenant has cancelled the query")
 	}
 	want("DELETE", "/"+q.ID()+"?tenant=a", 200, q.ID())
-	if cause := context.Cause(ctx); cause == nil || !strings.HasSuffix(cause.Error(), "operator: too slow") {
+	if cause := context.Cause(ctx); cause == nil || !strings.HasSuffix(cause.Error(), `operator: too slow\x1b[2J`) {
 		t.Errorf("the query has ended with %v, want the reason", cause)
 	}
-	if audited.Subject != "query "+q.ID()+" of tenant a" || audited.Reason != "too slow" {
+	if audited.Subject != "query "+q.ID()+" of tenant a" || audited.Reason != "too slow\x1b[2J" {
 		t.Errorf("got the audit record %+v", audited)
 	}
 }

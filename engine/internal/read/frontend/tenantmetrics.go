@@ -47,6 +47,9 @@ type queryCounts struct {
 // been idle for longest are dropped.
 const maxTenantSeries = 10_000
 
+// maxTenantLabel cuts the label of a query over many tenants, which could have 15 KiB.
+const maxTenantLabel = 512
+
 var (
 	opLabels, resultLabels = []string{"tenant", "op"}, []string{"tenant", "op", "result"}
 
@@ -66,6 +69,9 @@ var (
 func (m *tenantMetrics) count(tenants, op string, p *querytrack.Progress, err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	if len(tenants) > maxTenantLabel {
+		tenants = tenants[:maxTenantLabel] + "…"
+	}
 	c := m.countsOf(tenantOp{tenants, op})
 	c.bytes += float64(p.Cost.Bytes)
 	c.jobTime += p.Cost.JobTime

@@ -104,6 +104,11 @@ func TestQueriesCountAgainstTheSLOAsInTempo(t *testing.T) {
 			t.Errorf("case %d: got %+v, want %+v", i, got, c.want)
 		}
 	}
+	many := strings.Repeat("team|", 200)
+	m.count(many, "search", new(querytrack.Progress), nil)
+	if m.series[tenantOp{many[:maxTenantLabel] + "…", "search"}] == nil {
+		t.Error("a long list of tenants is not cut")
+	}
 	for i := range 2 * maxTenantSeries {
 		m.count("busy", "search", new(querytrack.Progress), nil)
 		m.count("made-up-"+strconv.Itoa(i), "search", new(querytrack.Progress), nil)

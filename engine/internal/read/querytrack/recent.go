@@ -11,7 +11,7 @@ import (
 )
 
 // Finished queries are counted in periods of the clock, so that all query-frontends cover the same time: the last 10
-// to 15 minutes. A form takes at most 5 KiB, which makes 8 MiB in all.
+// to 15 minutes. A form takes at most 5 KiB, or 20 KiB with the longest list of tenants, which makes 30 MiB in all.
 const (
 	periodLength = 5 * time.Minute
 	periods      = 3
