@@ -26,6 +26,7 @@ import (
 func (c *Client) DrainHandover(ctx context.Context, views []*model.Snapshot, h *model.Handover,
 	all []model.Handover) error {
 	r := &planViews{Views: c.cluster.ViewsOf(views)}
+	run := c.handoverRun(ctx, r, h, DrainInstance, h.ID+" is being removed in a scale-down")
 	*h = stop.AfterDrain(*h, false)
 	h.Waits, h.Until = stop.Follows(*h, all), time.Time{}
 	if h.Waits != "" {
@@ -52,7 +53,7 @@ func (c *Client) DrainHandover(ctx context.Context, views []*model.Snapshot, h *
 		}
 		if !slices.ContainsFunc(owners, stays) {
 			h.ClosesPartition = true
-		} else if err := c.reopenPartition(ctx, r, h); err != nil {
+		} else if err := c.reopenPartition(ctx, run, r, h); err != nil {
 			return err
 		}
 	} else if !r.InAnyView(h.Ring, h.ID, func(i *model.Instance) bool { return i.ReadOnly }) {
@@ -64,13 +65,28 @@ func (c *Client) DrainHandover(ctx context.Context, views []*model.Snapshot, h *
 			}
 		}
 	}
-	s, err := c.drainOnce(ctx, &jobs.Run{Job: &jobs.Job{Key: h.Ring}, Cluster: c.cluster}, r.Views, h)
+	s, err := c.drainOnce(ctx, run, r.Views, h)
 	if err != nil {
 		return err
 	}
 	h.Waits, h.Until = s.Next, s.Until
 	*h = stop.AfterDrain(*h, s.Done)
 	return nil
+}
+
+// handoverRun returns the run for one step of a handover. It adds its change of the instance to the journal.
+func (c *Client) handoverRun(ctx context.Context, r *planViews, h *model.Handover, a Action, reason string) *jobs.Run {
+	made := func(*jobs.Status, jobs.Change) {
+		if a == DrainInstance && r.InAnyView(h.Ring, h.ID, func(i *model.Instance) bool { return i.ReadOnly }) {
+			return // an earlier step has begun the drain, and has recorded it
+		}
+		p := &Plan{Action: a, Ring: h.Ring, Steps: []Step{{ID: h.ID}}, journals: journalAddrs(r.Probes())}
+		if of, found := r.All[0].Ring(h.Ring); found {
+			p.Ring = of.Name
+		}
+		c.recordOperation(ctx, p, ApplyOptions{Reason: reason}) // the journal has the change itself in any case
+	}
+	return &jobs.Run{Job: &jobs.Job{Key: h.Ring}, Cluster: c.cluster, Reason: reason, Made: made}
 }
 
 func rebalances(leases []model.Lease) []model.Lease {
@@ -90,7 +106,7 @@ func (c *Client) drainOnce(ctx context.Context, run *jobs.Run, r *cluster.Views,
 	if !h.ClosesPartition {
 		return s, nil
 	}
-	drain, err := c.closePartition(ctx, r, h)
+	drain, err := c.closePartition(ctx, run, r, h)
 	if err != nil {
 		return nil, err
 	}
@@ -111,7 +127,8 @@ func (c *Client) drainOnce(ctx context.Context, run *jobs.Run, r *cluster.Views,
 }
 
 // closePartition makes the step of the partition's drain that is due, up to its removal.
-func (c *Client) closePartition(ctx context.Context, r *cluster.Views, h *model.Handover) (*DrainStatus, error) {
+func (c *Client) closePartition(ctx context.Context, run *jobs.Run, r *cluster.Views,
+	h *model.Handover) (*DrainStatus, error) {
 	of, err := r.PartitionRing(h.Partitions)
 	if err != nil {
 		return nil, err
@@ -120,7 +137,7 @@ func (c *Client) closePartition(ctx context.Context, r *cluster.Views, h *model.
 	if of.Window() == 0 {
 		req.Window = DefaultDrainWindow
 	}
-	s, err := c.drainStep(ctx, req, true, c.applyUnforced)
+	s, err := c.drainStep(ctx, req, true, func(ctx context.Context, p *Plan) error { return c.applyFor(ctx, run, p) })
 	if err == nil {
 		h.Since = s.BuiltAt
 	}
@@ -128,9 +145,9 @@ func (c *Client) closePartition(ctx context.Context, r *cluster.Views, h *model.
 }
 
 // reopenPartition activates the partition again if the handover has closed it.
-func (c *Client) reopenPartition(ctx context.Context, r *planViews, h *model.Handover) error {
+func (c *Client) reopenPartition(ctx context.Context, run *jobs.Run, r *planViews, h *model.Handover) error {
 	if h.ClosesPartition && r.hasPartition(h) {
-		err := c.changePartition(ctx, PartitionRequest{Ring: h.Partitions, Partition: h.Partition, Action: Activate})
+		err := c.changePartition(ctx, run, PartitionRequest{Ring: h.Partitions, Partition: h.Partition, Action: Activate})
 		if err != nil {
 			return err
 		}
@@ -144,16 +161,17 @@ func (r *planViews) hasPartition(h *model.Handover) bool {
 	return found && p.State != partition.Deleted
 }
 
-func (c *Client) changePartition(ctx context.Context, req PartitionRequest) error {
+func (c *Client) changePartition(ctx context.Context, run *jobs.Run, req PartitionRequest) error {
 	p, err := c.PlanPartition(ctx, req)
 	if err != nil {
 		return err
 	}
-	return c.applyUnforced(ctx, p)
+	return c.applyFor(ctx, run, p)
 }
 
-func (c *Client) applyUnforced(ctx context.Context, p *Plan) error {
-	_, err := c.Apply(ctx, p, ApplyOptions{})
+// applyFor makes a change that a job needs, in the name of that job and never by force.
+func (c *Client) applyFor(ctx context.Context, run *jobs.Run, p *Plan) error {
+	_, err := c.Apply(ctx, p, ApplyOptions{Actor: run.Actor, Reason: run.Reason})
 	return err
 }
 
@@ -211,7 +229,7 @@ func (c *Client) UndoHandover(ctx context.Context, views []*model.Snapshot, h *m
 			return false, err
 		}
 	}
-	return c.undoOnce(ctx, &jobs.Run{Job: &jobs.Job{Key: h.Ring}, Cluster: c.cluster}, r, h)
+	return c.undoOnce(ctx, c.handoverRun(ctx, r, h, UndoDrain, h.ID+" stays after all"), r, h)
 }
 
 func (c *Client) undoOnce(ctx context.Context, run *jobs.Run, r *planViews, h *model.Handover) (done bool, err error) {
@@ -223,7 +241,7 @@ func (c *Client) undoOnce(ctx context.Context, run *jobs.Run, r *planViews, h *m
 		_, err := (&jobs.InstanceDrain{ID: h.ID, Product: h.Product, Undo: true}).Poll(ctx, run, r.Views)
 		return false, err
 	}
-	err = c.reopenPartition(ctx, r, h)
+	err = c.reopenPartition(ctx, run, r, h)
 	return err == nil, err
 }
 
@@ -231,11 +249,15 @@ func (c *Client) undoOnce(ctx context.Context, run *jobs.Run, r *planViews, h *m
 // nothing was left: its entries, and its partition if it was the last owner.
 func (c *Client) CleanHandover(ctx context.Context, views []*model.Snapshot, h *model.Handover) (done bool, err error) {
 	r := &planViews{Views: c.cluster.ViewsOf(views)}
+	run := c.handoverRun(ctx, r, h, Forget, h.ID+" has been removed in a scale-down")
 	for _, v := range views {
 		for n := range v.Rings {
 			if _, found := v.Rings[n].Instance(h.ID); found {
-				_, err := c.Forget(ctx, ForgetRequest{Ring: v.Rings[n].Key, IDs: []string{h.ID}}, false)
-				return false, err
+				p, err := c.PlanForget(ctx, ForgetRequest{Ring: v.Rings[n].Key, IDs: []string{h.ID}})
+				if err != nil {
+					return false, err
+				}
+				return false, c.applyFor(ctx, run, p)
 			}
 		}
 	}
@@ -245,13 +267,13 @@ func (c *Client) CleanHandover(ctx context.Context, views []*model.Snapshot, h *
 	owners, _ := r.OwnersOf(h.Partitions, h.Partition)
 	for _, owner := range owners {
 		if id, _, _ := strings.Cut(owner, "/"); id == h.ID {
-			return false, c.changePartition(ctx, PartitionRequest{Ring: h.Partitions, Owner: owner, Action: RemoveOwner})
+			return false, c.changePartition(ctx, run, PartitionRequest{Ring: h.Partitions, Owner: owner, Action: RemoveOwner})
 		}
 	}
 	if len(owners) > 0 || !r.hasPartition(h) {
 		return true, nil
 	}
-	s, err := c.closePartition(ctx, r.Views, h)
+	s, err := c.closePartition(ctx, run, r.Views, h)
 	if err == nil && s.State != StateGone {
 		err = model.Fail(model.CodeRefused, "remove partition "+s.subject(), "", "%s", cmp.Or(s.Next, s.State))
 	}

@@ -62,7 +62,8 @@ func (c *Client) applyJob(ctx context.Context, p *Plan, o ApplyOptions) (*Result
 	if report == nil {
 		report = func(Progress) {}
 	}
-	run := jobs.Run{Job: &p.job.Job, Cluster: c.cluster, Leases: c.leases, Every: o.Every}
+	run := jobs.Run{Job: &p.job.Job, Cluster: c.cluster, Leases: c.leases, Every: o.Every,
+		Actor: o.Actor, Reason: o.Reason}
 	run.Check = func(views *cluster.Views, others []model.Lease) error {
 		again := Plan{Action: p.Action, Ring: p.Ring, Checks: p.job.checks(&planViews{Views: views}, others)}
 		return again.Allowed(o.Force)

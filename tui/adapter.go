@@ -191,11 +191,12 @@ func (c *liveSource) planJob(ctx context.Context, ch screen.Change) (*client.Pla
 	return p, err
 }
 
-func (c *liveSource) Apply(ctx context.Context, p *client.Plan, report func(client.Progress)) (*client.Result, error) {
+func (c *liveSource) Apply(ctx context.Context, p *client.Plan, reason string,
+	report func(client.Progress)) (*client.Result, error) {
 	if c.about.ReadOnly != "" {
 		return nil, errReadOnly
 	}
-	return c.client.Apply(ctx, p, client.ApplyOptions{Progress: report, Every: c.drainInterval})
+	return c.client.Apply(ctx, p, client.ApplyOptions{Progress: report, Every: c.drainInterval, Reason: reason})
 }
 
 // NewReplay returns a source of recorded snapshots, oldest first. The sequence is read

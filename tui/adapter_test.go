@@ -119,7 +119,7 @@ func apply(t *testing.T, src Source, c screen.Change) {
 		t.Fatal(err)
 	}
 	told := 0
-	res, err := src.Apply(t.Context(), p, func(client.Progress) { told++ })
+	res, err := src.Apply(t.Context(), p, "", func(client.Progress) { told++ })
 	if err != nil || res.Converged != 3 || told == 0 {
 		t.Fatalf("%s: %+v, %v, told %d times", c.Action, res, err, told)
 	}
@@ -176,7 +176,7 @@ func TestSourceRefuses(t *testing.T) {
 	if _, err := closed.Plan(t.Context(), screen.Change{Action: client.Forget, Ring: "collectors/ring", IDs: []string{"ingester-4"}}); !errors.Is(err, errReadOnly) {
 		t.Errorf("a read-only source plans: %v", err)
 	}
-	if _, err := closed.Apply(t.Context(), &client.Plan{}, nil); !errors.Is(err, errReadOnly) {
+	if _, err := closed.Apply(t.Context(), &client.Plan{}, "", nil); !errors.Is(err, errReadOnly) {
 		t.Errorf("a read-only source applies: %v", err)
 	}
 }

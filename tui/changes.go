@@ -113,7 +113,7 @@ func (c *changes) handleKey(key, text string) tea.Cmd {
 
 // apply makes a confirmed change. The progress channel holds only the latest progress.
 func (c *changes) apply(p *client.Plan) tea.Cmd {
-	id, ctx, src := c.id, c.ctx, c.source
+	id, ctx, src, reason := c.id, c.ctx, c.source, c.dialog.Reason()
 	if screen.RunsLong(p.Action) {
 		var stop context.CancelFunc
 		ctx, stop = context.WithCancel(ctx)
@@ -122,7 +122,7 @@ func (c *changes) apply(p *client.Plan) tea.Cmd {
 	latest := make(chan client.Progress, 1)
 	run := func() tea.Msg {
 		defer close(latest)
-		r, err := src.Apply(ctx, p, func(p client.Progress) { replace(latest, p) })
+		r, err := src.Apply(ctx, p, reason, func(p client.Progress) { replace(latest, p) })
 		return resultMsg{id: id, result: r, err: err}
 	}
 	return tea.Batch(run, readProgress(id, latest), spin())

@@ -38,6 +38,9 @@ func TestTerminalFlow(t *testing.T) {
 	tm.Type("X")
 	see("checked in")
 	tm.Type("yes")
+	tm.Send(tea.KeyPressMsg{Code: tea.KeyTab})
+	see("Reason:")
+	tm.Type("disk died")
 	tm.Send(tea.KeyPressMsg{Code: tea.KeyEnter})
 	see("agree")
 	tm.Send(tea.KeyPressMsg{Code: tea.KeyEscape})
@@ -45,6 +48,9 @@ func TestTerminalFlow(t *testing.T) {
 	final := tm.FinalModel(t, teatest.WithFinalTimeout(20*time.Second)).(*Model)
 	if src.changes() != 1 || final.session.screens.ring.Filter().String() != "b-1" || final.session.changes.dialog != nil {
 		t.Errorf("%d changes, filter %q, dialog %v", src.changes(), final.session.screens.ring.Filter(), final.session.changes.dialog)
+	}
+	if src.reason != "disk died" {
+		t.Errorf("got the reason %q", src.reason)
 	}
 	cancel()
 	m.Close()

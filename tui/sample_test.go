@@ -233,6 +233,7 @@ type fake struct {
 
 	planned []screen.Change
 	applied []*client.Plan
+	reason  string // of the last change
 }
 
 func (f *fake) About() About {
@@ -287,7 +288,8 @@ func (f *fake) Plan(_ context.Context, c screen.Change) (*client.Plan, error) {
 	return samplePlan(c), nil
 }
 
-func (f *fake) Apply(ctx context.Context, p *client.Plan, report func(client.Progress)) (*client.Result, error) {
+func (f *fake) Apply(ctx context.Context, p *client.Plan, reason string,
+	report func(client.Progress)) (*client.Result, error) {
 	if p.Action == client.Drain {
 		return f.drain(ctx, p, report)
 	}
@@ -296,7 +298,7 @@ func (f *fake) Apply(ctx context.Context, p *client.Plan, report func(client.Pro
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.applied = append(f.applied, p)
+	f.applied, f.reason = append(f.applied, p), reason
 	report(client.Progress{Phase: "verifying", Done: 2, Total: 4})
 	return &client.Result{Plan: p, Converged: 4, Total: 4, Took: model.Duration(1200 * time.Millisecond)}, nil
 }

@@ -58,6 +58,6 @@ type Source interface {
 	// Plan checks a change and changes nothing.
 	Plan(ctx context.Context, c screen.Change) (*client.Plan, error)
 	// Apply makes a planned change and waits until all members agree. It calls report
-	// with the progress, from any goroutine.
-	Apply(ctx context.Context, p *client.Plan, report func(client.Progress)) (*client.Result, error)
+	// with the progress, from any goroutine. The reason may be empty.
+	Apply(ctx context.Context, p *client.Plan, reason string, report func(client.Progress)) (*client.Result, error)
 }

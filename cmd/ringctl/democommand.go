@@ -75,7 +75,8 @@ func (o *demoOptions) run(ctx context.Context) error {
 
 func (o *demoOptions) dashboard(ctx context.Context, c *demo.Cluster) error {
 	cluster := cli.Cluster{Client: c.Client, Name: "demo", Distributors: []string{c.Distributor}, Tenant: demo.Tenant,
-		Flags: []string{"--seeds", c.Seeds[0], "--label", demo.Label}, Audit: func(*client.Result, error) error { return nil }}
+		Flags: []string{"--seeds", c.Seeds[0], "--label", demo.Label},
+		Audit: func(*client.Result, string, error) error { return nil }}
 	cluster.OpenTraces = func(context.Context) (*traceclient.Client, error) {
 		return traceclient.New(traceclient.Config{URLs: []string{c.API}}), nil
 	}

@@ -91,19 +91,20 @@ func findings(views []*model.Snapshot, o doctor.Options) []viewmodel.Finding {
 // changes, hours apart.
 type audited struct {
 	tui.Source
-	log func(*client.Result, error) error
+	log func(r *client.Result, reason string, failure error) error
 }
 
-func (a audited) Apply(ctx context.Context, p *client.Plan, report func(client.Progress)) (*client.Result, error) {
+func (a audited) Apply(ctx context.Context, p *client.Plan, reason string,
+	report func(client.Progress)) (*client.Result, error) {
 	var failed error
-	res, err := a.Source.Apply(ctx, p, func(pr client.Progress) {
+	res, err := a.Source.Apply(ctx, p, reason, func(pr client.Progress) {
 		if pr.Made != nil {
-			failed = errors.Join(failed, a.log(pr.Made, pr.Err))
+			failed = errors.Join(failed, a.log(pr.Made, reason, pr.Err))
 		}
 		report(pr)
 	})
 	if res != nil && !screen.RunsLong(p.Action) {
-		failed = a.log(res, err)
+		failed = a.log(res, reason, err)
 	}
 	return res, errors.Join(err, failed)
 }

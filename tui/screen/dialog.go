@@ -44,6 +44,8 @@ type Dialog struct {
 	plan     *client.Plan
 	confirm  confirmation
 	input    widget.Input
+	reason   widget.Input
+	inReason bool // keys edit the reason instead of the confirmation
 	progress client.Progress
 	result   *client.Result
 	err      error
@@ -92,7 +94,10 @@ func (d *Dialog) Undo() []Change {
 // Phrase returns the text that must be typed to confirm; it is empty if enter is enough.
 func (d *Dialog) Phrase() string { return d.confirm.phrase }
 
-// HandleKey edits the confirmation. confirmed is true once, when the change is
+// Reason returns the reason that the user has given for the change.
+func (d *Dialog) Reason() string { return strings.TrimSpace(d.reason.Value()) }
+
+// HandleKey edits the confirmation and the reason. confirmed is true once, when the change is
 // confirmed. closed is true when the dialog is over.
 func (d *Dialog) HandleKey(key, text string) (confirmed, closed bool) {
 	switch {
@@ -102,12 +107,17 @@ func (d *Dialog) HandleKey(key, text string) (confirmed, closed bool) {
 		return false, true
 	case d.scroll(key) || d.phase != Asking:
 		return false, false
+	case key == "tab":
+		d.inReason = !d.inReason
 	case key == "enter":
+		d.inReason = false
 		if strings.TrimSpace(d.input.Value()) != d.confirm.phrase {
 			return false, false
 		}
 		d.phase = Applying
 		return true, false
+	case d.inReason:
+		d.reason.HandleKey(key, text)
 	case d.confirm.phrase != "":
 		d.input.HandleKey(key, text)
 	}
@@ -118,7 +128,7 @@ func (d *Dialog) HandleKey(key, text string) (confirmed, closed bool) {
 func (d *Dialog) Hints() []Hint {
 	switch {
 	case d.phase == Asking:
-		return []Hint{{"enter", "confirm"}, {"esc", "cancel"}}
+		return []Hint{{"enter", "confirm"}, {"esc", "cancel"}, {"tab", "reason"}}
 	case d.Stoppable():
 		return []Hint{{"esc", "continue in the background"}, {StopKey, "stop"}}
 	case d.phase == Applying:
@@ -198,7 +208,7 @@ func (d *Dialog) lines(t *widget.Theme, w int, env Env, spinner int) (upper, low
 	}
 	switch d.phase {
 	case Asking:
-		lower = append(d.prompt(t, w), nil)
+		lower = slices.Concat(d.prompt(t, w), d.reasonLines(t, w), []line{nil})
 	case Applying:
 		lower = []line{nil, d.progressLine(t, spinner), nil}
 		if d.drains() {
@@ -217,6 +227,9 @@ func (d *Dialog) lines(t *widget.Theme, w int, env Env, spinner int) (upper, low
 // command returns the equivalent ringctl command.
 func (d *Dialog) command() string {
 	command := model.OnCluster(d.Flags, d.Change.Command(d.ringName()))
+	if d.Reason() != "" {
+		command += " " + shell.Quote("--reason="+d.Reason())
+	}
 	switch {
 	case d.plan == nil:
 		return command
@@ -327,7 +340,26 @@ func (d *Dialog) prompt(t *widget.Theme, w int) []line {
 	if d.confirm.warning != "" {
 		out = append(out, wrapped(t.Warn, t.Glyph.Warn+" ", t.Warn, d.confirm.warning, w)...)
 	}
-	return append(out, ask, line{{Style: t.Accent, Text: "> "}, {Style: t.Strong, Text: d.input.Value()}, {Style: t.Strong.With(widget.Reverse), Text: " "}})
+	typed := line{{Style: t.Accent, Text: "> "}, {Style: t.Strong, Text: d.input.Value()}}
+	return append(out, ask, withCursor(t, typed, !d.inReason))
+}
+
+// reasonLines shows the reason once the user has asked to give one.
+func (d *Dialog) reasonLines(t *widget.Theme, w int) []line {
+	if !d.inReason && d.Reason() == "" {
+		return nil
+	}
+	const maxLines = 3 // the last ones, where the user types
+	lines := wrapped(t.Accent, "Reason: ", t.Strong, d.Reason(), w-1)
+	lines[len(lines)-1] = withCursor(t, lines[len(lines)-1], d.inReason)
+	return lines[max(len(lines)-maxLines, 0):]
+}
+
+func withCursor(t *widget.Theme, l line, hasCursor bool) line {
+	if !hasCursor {
+		return l
+	}
+	return append(l, widget.Span{Style: t.Strong.With(widget.Reverse), Text: " "})
 }
 
 // laggards returns the members that do not have the change yet.

@@ -95,6 +95,8 @@ type Run struct {
 	*Job
 	Cluster *cluster.Reader
 	Leases  *leases.Finder
+	// Actor and Reason go into the journal with the changes of partitions that the job needs.
+	Actor, Reason string
 	// Every is the pause between two polls; zero is 1 s.
 	Every time.Duration
 	// Check refuses the job, given the leases of other callers.

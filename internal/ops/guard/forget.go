@@ -75,7 +75,7 @@ func (g *Guard) forgetIn(ctx context.Context, c *client.Client, key, id string) 
 		err = plan.Allowed(false)
 	}
 	if err == nil && g.cfg.Enforce {
-		_, err = c.Apply(ctx, plan, client.ApplyOptions{Actor: "ringctl guard"})
+		_, err = c.Apply(ctx, plan, client.ApplyOptions{Actor: "ringctl guard", Reason: "its pod is gone for good"})
 	}
 	switch {
 	case err != nil:

@@ -40,7 +40,7 @@ type Cluster struct {
 	OpenTraces func(context.Context) (*traceclient.Client, error)
 	Tenant     string
 	// Audit writes a change to the audit log.
-	Audit func(*client.Result, error) error
+	Audit func(r *client.Result, reason string, failure error) error
 	// Marks can be nil.
 	Marks client.BuiltMarks
 }

@@ -78,7 +78,9 @@ func (o *topOptions) open(ctx context.Context, f *cli.Factory) (cli.Cluster, err
 	if p := cl.Config().Platform; p != nil {
 		name = p.Name()
 	}
-	audit := func(r *client.Result, err error) error { return f.Audit(r, "ringctl top", "", false, err) }
+	audit := func(r *client.Result, reason string, err error) error {
+		return f.Audit(r, "ringctl top", reason, false, err)
+	}
 	return cli.Cluster{Client: cl, Name: cmp.Or(f.Cluster.ContextName, name), Flags: f.Cluster.SelectingFlags(),
 		OpenTraces: source.API, Tenant: saved.Tenant, Marks: f.Marks(),
 		ReadOnly: f.Cluster.Context.ReadOnly, Audit: audit}, nil

@@ -140,7 +140,7 @@ func (x *trial) byDashboard() string {
 		dialog.HandleKey(string(r), string(r))
 	}
 	if confirmed, _ := dialog.HandleKey("enter", ""); confirmed {
-		_, err = source.Apply(x.t.Context(), p, nil)
+		_, err = source.Apply(x.t.Context(), p, "", nil)
 	} else if err == nil {
 		err = p.Allowed(false)
 	}

@@ -1,9 +1,12 @@
 package enginetest
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
+	"github.com/ringctl/ringctl/client"
+	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
@@ -27,5 +30,33 @@ func TestJournalOutlivesEveryProcess(t *testing.T) {
 		if strings.Count(strings.Join(strings.Fields(events), " "), event) != 1 {
 			t.Errorf("want %q once in\n%s", event, events)
 		}
+	}
+}
+
+// The guard drains an instance step by step, and not through a plan as the commands do.
+func TestJournalExplainsTheDrainOfAScaleDown(t *testing.T) {
+	testsize.OnlyLong(t)
+	t.Parallel()
+	_, front := unevenCluster(t, 1, "", "")
+	cl, err := client.New(client.Config{Seeds: []string{front.addr("gossip")}, Label: labelOf(t)})
+	must(t, err)
+	until(t, "the ingester is drained", func() error {
+		views, err := cl.Views(t.Context())
+		if err != nil {
+			return err
+		}
+		planned := views[0].PlanHandovers("ingester-1", true)
+		if len(planned) != 1 {
+			return fmt.Errorf("got the handovers %v, want one", planned)
+		}
+		h := planned[0]
+		if err := cl.DrainHandover(t.Context(), views, &h, planned); err != nil || h.Stage == model.HandoverDrained {
+			return err
+		}
+		return fmt.Errorf("it waits: %s", h.Waits)
+	})
+	const reason = ": ingester-1 is being removed in a scale-down"
+	if events := newOperator(t, front).run(0, reason, "history", "show"); strings.Count(events, reason) != 1 {
+		t.Errorf("want the drain once in\n%s", events)
 	}
 }
