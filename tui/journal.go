@@ -38,7 +38,7 @@ func (c *liveSource) journalBefore(ctx context.Context, s *model.Snapshot) journ
 	text, missing, err := c.client.Journal(ctx, s, since, s.At)
 	var events []model.Event
 	if err == nil {
-		defer text.Close() //nolint:errcheck // it is only read
+		defer text.Close()
 		events, err = history.Events(text, model.Options{}, func(past *model.Snapshot) {
 			if past.At.Before(s.At) {
 				msg.history.Add(past, true)

@@ -166,7 +166,7 @@ func (o *replayOptions) run(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
-	defer file.Close() //nolint:errcheck // only read
+	defer file.Close()
 	snapshots, path := history.Read(file, file.options), file.name
 	if o.at == "" && !o.hasFormat && o.Env.Top != nil && o.Env.StdoutTerminal && o.Env.StdinTerminal {
 		t := o.Dashboard()
@@ -234,7 +234,7 @@ func (o *eventsOptions) run(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
-	defer file.Close() //nolint:errcheck // only read
+	defer file.Close()
 	found, err := history.Events(file, file.options, nil)
 	if err != nil {
 		return fmt.Errorf("read %s: %w", file.name, err)

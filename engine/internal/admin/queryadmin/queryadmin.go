@@ -152,9 +152,10 @@ func (a *API) cancel(r *http.Request) (any, error) {
 	var cancelled *traceapi.Query
 	record := ringapi.Audit{Actor: a.Actor, Remote: r.RemoteAddr, Action: "cancel-query", Subject: "query " + id,
 		Reason: req.Reason}
-	err := a.Audit(r.Context(), record, func(rec *ringapi.Audit) error {
+	ctx := r.Context()
+	err := a.Audit(ctx, record, func(rec *ringapi.Audit) error {
 		reason := model.Printable(req.Reason) // the caller of the query may print its error to a terminal
-		replies, missing := a.callAll(r.Context(), Call{Scope: a.ScopeOf(r), Cancel: id, Reason: reason})
+		replies, missing := a.callAll(ctx, Call{Scope: a.ScopeOf(r), Cancel: id, Reason: reason})
 		for _, reply := range replies {
 			if q := reply.Cancelled; q != nil {
 				cancelled, rec.Subject = q, rec.Subject+" of tenant "+q.Tenant

@@ -15,7 +15,8 @@ var (
 	// A key with such a name must hold a secret that is never printed, unless its name ends like one of namesOfOthers.
 	namesOfSecrets = regexp.MustCompile(`secret|password|token|key|credential|header|params|extensions`)
 	namesOfOthers  = regexp.MustCompile(`(_file|_path|_ref|_id|_url|_zid|allowed_headers|exposed_headers|` +
-		`response_headers|span_multiplier_key|attributes\[\]\.key|s3\.access_key|sigv4\.access_key)$`)
+		`response_headers|log_query_request_headers|` +
+		`span_multiplier_key|attributes\[\]\.key|s3\.access_key|sigv4\.access_key)$`)
 )
 
 // textSettings returns the keys that take text.

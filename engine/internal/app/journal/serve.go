@@ -41,8 +41,9 @@ func (s *Store) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		refuse(w, ringapi.CodeInvalid, "since and until must be Unix seconds")
 		return
 	}
+	ctx := r.Context()
 	waiting := s.waiting() // first, so that a recording which is uploaded meanwhile is in one of both lists
-	listing, cancel := context.WithTimeout(r.Context(), listTimeout)
+	listing, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
 	names, err := s.list(listing)
 	if err != nil {
@@ -57,7 +58,7 @@ func (s *Store) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 	w.Header().Set("X-Content-Type-Options", "nosniff")
 	for batch := range slices.Chunk(names, concurrentReads) {
-		texts, err := s.readAll(r.Context(), batch, waiting)
+		texts, err := s.readAll(ctx, batch, waiting)
 		if err != nil {
 			s.log.Warn("the journal cannot be read", "err", err)
 			panic(http.ErrAbortHandler) // the client must not take a part for the whole

@@ -46,11 +46,11 @@ type session struct {
 func (f *Frontend) serve(ctx context.Context, op, orgID string, from client, handle func(*session) error) error {
 	ctx, cancel := context.WithTimeout(ctx, f.cfg.Timeout)
 	defer cancel()
-	s := &session{f: f, op: op, client: from}
-	s.ctx, s.query = querytrack.Begin(ctx)
+	ctx, q := querytrack.Begin(ctx)
+	s := &session{f: f, op: op, ctx: ctx, client: from, query: q}
 	err := errPanic
 	defer func() { s.end(err) }()
-	err = explainCancellation(s.ctx, s.admit(orgID, handle))
+	err = explainCancellation(ctx, s.admit(orgID, handle))
 	return err
 }
 
