@@ -20,14 +20,9 @@ func (c *divider) onlyDropsCopies(segments []*segment) bool {
 	return !hasUses && !needsWholes && !c.screens() && c.Ranker == nil
 }
 
-// compareOrRecall calls compare, which masks rows of a group, while the group lists its shared traces. In an unnumbered
-// division it masks the rows of an earlier call instead, if that had the same live rows and found nothing to join.
-func (c *divider) compareOrRecall(
-	ctx context.Context, d *division, group []*segment, compare func() error,
-) (err error) {
-	if !d.unnumbered {
-		return compare()
-	}
+// compareOrRecall is dropCopiesIn for an unnumbered division. It masks the rows of an earlier call, if that had the
+// same live rows and found nothing to join.
+func (c *divider) compareOrRecall(ctx context.Context, d *division, group, some []*segment) error {
 	inputs := sync.OnceValue(func() string {
 		return fmt.Sprint(c.JoinTraces, c.NoRootTest) + selectionKey(sharedParts(group))
 	})
@@ -41,23 +36,47 @@ func (c *divider) compareOrRecall(
 		}
 		return nil
 	}
+	var history comparisonHistory
+	if slot.Exists() {
+		history = c.historyOf(group)
+		some = history.notYetCompared()
+	}
+	if err := c.listAndDropCopies(ctx, d, group, some); err != nil {
+		return err
+	}
+	if d.paired || !slot.Exists() {
+		return nil
+	}
+	copies, size := make([]columnar.Bitmap, len(group)), 0
+	for i, p := range group {
+		copies[i] = p.maskedRows()
+		size += sizeList + 8*len(copies[i])
+	}
+	slot.Put(ctx, copies, size)
+	history.addComparison(ctx)
+	return nil
+}
+
+// listAndDropCopies is dropListedCopies for a group whose shared traces are not listed, before or afterwards.
+func (c *divider) listAndDropCopies(ctx context.Context, d *division, group, some []*segment) (err error) {
+	group = c.near(group, some)
+	for _, p := range group {
+		p.passive = true
+	}
+	for _, p := range some {
+		p.passive = false
+	}
+	defer func() {
+		for _, p := range group {
+			p.shared, p.passive = nil, false
+		}
+	}()
 	// A replica that has gained tokens reads blocks in which most traces are masked, and nearly all of them are shared.
 	d.shared, err = c.findShared(ctx, group, sortedByID(group), liveTraces)
 	if err != nil {
 		return err
 	}
-	if err := compare(); err != nil {
-		return err
-	}
-	copies, size := make([]columnar.Bitmap, len(group)), 0
-	for i, p := range group {
-		p.shared, copies[i] = nil, p.maskedRows()
-		size += sizeList + 8*len(copies[i])
-	}
-	if !d.paired {
-		slot.Put(ctx, copies, size)
-	}
-	return nil
+	return c.dropListedCopies(ctx, d, group, some)
 }
 
 // attempts holds a channel that is closed when the comparison of a group ends.
@@ -69,8 +88,7 @@ func (c *divider) shareDivision(ctx context.Context, segments []*segment) (end f
 	if c.tokens == nil || !c.onlyDropsCopies(segments) {
 		return func() {}
 	}
-	finished := slices.DeleteFunc(slices.Clone(segments), func(p *segment) bool { return !isFinished(p) })
-	return shareAttempt(ctx, groupSlot(ctx, attempts, finished, c.tokens.key))
+	return shareAttempt(ctx, groupSlot(ctx, attempts, onlyFinished(segments), c.tokens.key))
 }
 
 // shareAttempt waits if another query is comparing the same group. Otherwise it lets later queries wait until the
@@ -95,7 +113,7 @@ func shareAttempt(ctx context.Context, slot columnar.ResultSlot[chan struct{}]) 
 
 // maskedRows returns the rows that are not live, or nil.
 func (p *segment) maskedRows() columnar.Bitmap {
-	if p.live == nil || p.live.Count() == p.info.Rows {
+	if p.countLive() == p.info.Rows {
 		return nil
 	}
 	rows := columnar.NewBitmap(p.info.Rows)

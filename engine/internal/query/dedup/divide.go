@@ -51,7 +51,7 @@ type division struct {
 	chosen   planner.IDs // the only traces that the result needs; nil: unknown
 	sampled  bool        // chosen lacks matching traces, see [NewestUnits]
 	joined   []*Unit     // of shared traces, which were masked in the segments
-	// unnumbered suspends invariant 2: shared traces are listed only within [divider.compareOrRecall].
+	// unnumbered suspends invariant 2: shared traces are listed only within [divider.listAndDropCopies].
 	unnumbered bool
 	paired     bool // dropping copies has met traces that must be joined
 }

@@ -23,9 +23,7 @@ func (c *divider) dropCopies(ctx context.Context, d *division) error {
 			growing = append(growing, p)
 		}
 	}
-	near := slices.DeleteFunc(slices.Clone(segments), func(p *segment) bool {
-		return !slices.ContainsFunc(growing, func(g *segment) bool { return c.JoinTraces || mayShareTime(p.info, g.info) })
-	})
+	near := c.near(segments, growing)
 	if !c.JoinTraces {
 		finished = unsettled(finished)
 	}
@@ -51,20 +49,41 @@ func isFinished(p *segment) bool {
 	return ok
 }
 
-// dropCopiesIn masks the copies within a group, of the traces that some of its segments have.
-func (c *divider) dropCopiesIn(ctx context.Context, d *division, group, some []*segment) error {
-	return c.compareOrRecall(ctx, d, group, func() error {
-		parts := sharedWithin(group, some, d.shared)
-		if len(parts) == 0 {
-			return nil
-		}
-		o, err := c.recallOverlap(ctx, parts, identities())
-		if err == nil {
-			o.mask(parts)
-			d.paired = d.paired || c.mustJoin(o)
-		}
-		return err
+func onlyFinished(segments []*segment) []*segment {
+	return slices.DeleteFunc(slices.Clone(segments), func(p *segment) bool { return !isFinished(p) })
+}
+
+// near returns the segments of a group with which some of them must be compared, including these.
+func (c *divider) near(group, some []*segment) []*segment {
+	if len(some) == len(group) {
+		return group
+	}
+	return slices.DeleteFunc(slices.Clone(group), func(p *segment) bool {
+		return !slices.ContainsFunc(some, func(s *segment) bool { return c.JoinTraces || mayShareTime(p.info, s.info) })
 	})
+}
+
+// dropCopiesIn masks the copies within a group, of the traces that some of its segments have. If all segments of the
+// group are finished, some must be the whole group.
+func (c *divider) dropCopiesIn(ctx context.Context, d *division, group, some []*segment) error {
+	if d.unnumbered {
+		return c.compareOrRecall(ctx, d, group, some)
+	}
+	return c.dropListedCopies(ctx, d, group, some)
+}
+
+// dropListedCopies is dropCopiesIn for a group that lists its shared traces.
+func (c *divider) dropListedCopies(ctx context.Context, d *division, group, some []*segment) error {
+	parts := sharedWithin(group, some, d.shared)
+	if len(parts) == 0 {
+		return nil
+	}
+	o, err := c.recallOverlap(ctx, parts, identities())
+	if err == nil {
+		o.mask(parts)
+		d.paired = d.paired || c.mustJoin(o)
+	}
+	return err
 }
 
 // mayShareTime reports whether two segments may have spans with the same start.

@@ -21,6 +21,8 @@ type segment struct {
 	live   columnar.Bitmap  // the rows that count; nil: all
 	lost   columnar.Bitmap  // damaged and hidden rows; nil: none
 	shared []sharedTrace    // traces that other segments have parts of, by trace number
+	// passive is set during a comparison that concerns only the traces of other segments; see [numberSharedIDs].
+	passive bool
 
 	// For its unit.
 	noMatch, nearHidden bool
@@ -43,6 +45,13 @@ func views(segments []*segment) []planner.Segment {
 }
 
 func (p *segment) isEmpty() bool { return p.live != nil && p.live.Empty() }
+
+func (p *segment) countLive() int {
+	if p.live == nil {
+		return p.info.Rows
+	}
+	return p.live.Count()
+}
 
 func (p *segment) sharesNone() bool { return len(p.shared) == 0 }
 

@@ -105,7 +105,8 @@ const (
 	maxIDBits       = 27 // limits a bitmap to 16 MB; with more ids, more are compared
 )
 
-// numberSharedIDs numbers the traces that several of the segments have, starting from sharedTraces.
+// numberSharedIDs numbers the traces that several of the segments have, starting from sharedTraces. It may leave out
+// a trace that only passive segments have.
 func numberSharedIDs(ctx context.Context, segments []*segment, sharedTraces int, of listing) (int, error) {
 	var samples []trace.ID
 	for order, p := range segments {
@@ -159,7 +160,7 @@ type idRange struct {
 }
 
 // findRepeats lists the occurrences of the ids that may be repeated. A first pass marks the bits that several ids have;
-// a second one takes the ids with such a bit.
+// a second one takes the ids with such a bit. Passive segments need only one pass, for the bits that the others have.
 func (r *idRange) findRepeats() error {
 	n := 2 // for at least one word
 	for i := range r.segments {
@@ -174,25 +175,50 @@ func (r *idRange) findRepeats() error {
 	r.occurrences = r.occurrences[:0]
 	once, twice := r.bits[:words], r.bits[words:]
 	for order, p := range r.segments {
-		for i := r.from[order]; i < r.to[order]; i++ {
-			if !r.lists(p, i) {
-				continue
-			}
-			bit := bitOf(&p.traces.IDs[i], shift)
-			if once.Has(bit) {
-				twice.Set(bit)
-			}
-			once.Set(bit)
+		if !p.passive {
+			r.mark(order, once, twice, shift)
 		}
 	}
 	for order, p := range r.segments {
-		for i := r.from[order]; i < r.to[order]; i++ {
-			if twice.Has(bitOf(&p.traces.IDs[i], shift)) && r.lists(p, i) {
-				r.occurrences = append(r.occurrences, occurrence{p.traces.IDs[i], p, order, uint32(i)})
-			}
+		if p.passive {
+			r.take(order, once, shift)
+		}
+	}
+	for i := range r.occurrences {
+		twice.Set(bitOf(&r.occurrences[i].id, shift))
+	}
+	for order, p := range r.segments {
+		if !p.passive {
+			r.take(order, twice, shift)
 		}
 	}
 	return nil
+}
+
+// mark sets the bits of the ids of a segment in once, or in twice if once has them already.
+func (r *idRange) mark(order int, once, twice columnar.Bitmap, shift int) {
+	p := r.segments[order]
+	for i := r.from[order]; i < r.to[order]; i++ {
+		if !r.lists(p, i) {
+			continue
+		}
+		bit := bitOf(&p.traces.IDs[i], shift)
+		if once.Has(bit) {
+			twice.Set(bit)
+		}
+		once.Set(bit)
+	}
+}
+
+// take lists the occurrences of the ids of a segment whose bits are marked.
+func (r *idRange) take(order int, marked columnar.Bitmap, shift int) {
+	p := r.segments[order]
+	ids := p.traces.IDs[:r.to[order]]
+	for i := r.from[order]; i < len(ids); i++ {
+		if marked.Has(bitOf(&ids[i], shift)) && r.lists(p, i) {
+			r.occurrences = append(r.occurrences, occurrence{ids[i], p, order, uint32(i)})
+		}
+	}
 }
 
 func (r *idRange) lists(p *segment, number int) bool {

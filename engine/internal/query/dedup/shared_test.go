@@ -127,19 +127,21 @@ func (f *forgetful) Recall(key string) any {
 // A recalled result is that of the same segments in the same order, whatever was done to the lists of an earlier query.
 func TestRecallSharedIDs(t *testing.T) {
 	r, hits := rand.New(rand.NewPCG(1, 0)), 0
-	all := make([]segment, 4)
+	all := make([]segment, 6)
 	for i := range all {
 		all[i].traces = new(columnar.Traces)
-		all[i].seg = &forgetful{known: map[string]any{}, random: r, hits: &hits}
+		if i >= 2 { // the others still grow
+			all[i].seg = &forgetful{known: map[string]any{}, random: r, hits: &hits}
+		}
 		for id := range byte(30) {
 			if r.IntN(2) == 0 {
 				all[i].traces.IDs = append(all[i].traces.IDs, trace.ID{id})
 			}
 		}
 	}
-	for range 500 {
+	for range 2000 {
 		var got, want []*segment
-		for _, i := range r.Perm(len(all))[:2+r.IntN(2)] {
+		for _, i := range r.Perm(len(all))[:2+r.IntN(4)] {
 			got, want = append(got, new(all[i])), append(want, new(all[i]))
 		}
 		first := r.IntN(10)

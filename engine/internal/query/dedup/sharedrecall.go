@@ -10,6 +10,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/columnar"
 	"github.com/ringctl/ringctl/engine/internal/columnar/readplan"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // Which traces some segments share depends only on the segments, and which spans only on their live rows. The queries
@@ -25,8 +26,8 @@ type sharing struct {
 // The memory of a list, and of a shared trace in it.
 const sizeList, sizeListed = 24, 16
 
-// lastSerial is the latest number that identifies a segment. A segment that forgets its number gets a new one, so a
-// number never stands for two.
+// lastSerial is the latest number that identifies a segment or a comparison. A segment that forgets its number gets a
+// new one, so a number never stands for two.
 var lastSerial atomic.Uint64
 
 // The results that segments keep.
@@ -66,6 +67,9 @@ func groupSlot[V any](
 // recallSharedIDs is numberSharedIDs for segments that have no shared traces yet. It reuses an earlier result. It
 // keeps only a result for all traces, because other requests have other live rows.
 func recallSharedIDs(ctx context.Context, group []*segment, sharedTraces int, of listing) (int, error) {
+	if finished := onlyFinished(group); of == allTraces && len(finished) > 1 && len(finished) < len(group) {
+		return numberWithGrowing(ctx, group, finished, sharedTraces)
+	}
 	slot := groupSlot(ctx, sharings, group, nil)
 	if known, ok := slot.Get(); ok {
 		for i, p := range group {
@@ -73,8 +77,8 @@ func recallSharedIDs(ctx context.Context, group []*segment, sharedTraces int, of
 		}
 		return sharedTraces + known.traces, nil
 	}
-	isMasked := func(p *segment) bool { return p.live != nil }
-	if !slot.Exists() || of == liveTraces && slices.ContainsFunc(group, isMasked) {
+	omitsTraces := func(p *segment) bool { return p.live != nil || p.passive }
+	if !slot.Exists() || (of == liveTraces && slices.ContainsFunc(group, omitsTraces)) {
 		return numberSharedIDs(ctx, group, sharedTraces, of)
 	}
 	end, err := numberSharedIDs(ctx, group, sharedTraces, allTraces)
@@ -88,6 +92,83 @@ func recallSharedIDs(ctx context.Context, group []*segment, sharedTraces int, of
 	}
 	slot.Put(ctx, found, size)
 	return end, nil
+}
+
+// numberWithGrowing is numberSharedIDs for all traces of a group in which some segments still grow. A shared trace lies
+// in two finished segments, which keep that result, or in a growing one. So only the ids of the growing ones are looked
+// up. The segments must have loaded their traces.
+func numberWithGrowing(ctx context.Context, group, finished []*segment, sharedTraces int) (int, error) {
+	n, err := recallSharedIDs(ctx, finished, 0, allTraces)
+	if err != nil {
+		return 0, err
+	}
+	known := takeSharing(group, n)
+	for _, p := range finished {
+		p.passive = true
+	}
+	n, err = numberSharedIDs(ctx, group, 0, allTraces)
+	for _, p := range finished {
+		p.passive = false
+	}
+	if err != nil {
+		return 0, err
+	}
+	added := takeSharing(group, n)
+	knownIndexes, addedIndexes, end := numberUnion(known.ids(group), added.ids(group), sharedTraces)
+	for i, p := range group {
+		a, b := known.bySegment[i], added.bySegment[i]
+		p.shared = slices.Grow(p.shared, len(a)+len(b))
+		for len(a) > 0 || len(b) > 0 {
+			if len(b) == 0 || (len(a) > 0 && a[0].Number < b[0].Number) {
+				p.shared, a = append(p.shared, sharedTrace{Number: a[0].Number, Index: knownIndexes[a[0].Index]}), a[1:]
+				continue
+			}
+			if len(a) > 0 && a[0].Number == b[0].Number {
+				a = a[1:]
+			}
+			p.shared, b = append(p.shared, sharedTrace{Number: b[0].Number, Index: addedIndexes[b[0].Index]}), b[1:]
+		}
+	}
+	return end, nil
+}
+
+// takeSharing removes the lists of some shared traces from the segments of a group, and returns them.
+func takeSharing(group []*segment, traces int) *sharing {
+	s := &sharing{traces: traces}
+	for _, p := range group {
+		s.bySegment, p.shared = append(s.bySegment, p.shared), nil
+	}
+	return s
+}
+
+// ids returns the ids of the shared traces by their indexes, which is in ascending order.
+func (s *sharing) ids(group []*segment) []trace.ID {
+	ids := make([]trace.ID, s.traces)
+	for i, p := range group {
+		for _, t := range s.bySegment[i] {
+			ids[t.Index] = p.traces.IDs[t.Number]
+		}
+	}
+	return ids
+}
+
+// numberUnion numbers the ids of two ascending lists in their common order, from next on. It returns the number of
+// each id, and the first unused number.
+func numberUnion(a, b []trace.ID, next int) (ofA, ofB []int, end int) {
+	ofA, ofB = make([]int, 0, len(a)), make([]int, 0, len(b))
+	for ; len(a) > 0 || len(b) > 0; next++ {
+		order := len(b) - len(a) // if one list has ended, the other is next
+		if len(a) > 0 && len(b) > 0 {
+			order = compareIDs(a[0], b[0])
+		}
+		if order <= 0 {
+			ofA, a = append(ofA, next), a[1:]
+		}
+		if order >= 0 {
+			ofB, b = append(ofB, next), b[1:]
+		}
+	}
+	return ofA, ofB, next
 }
 
 // renumbered returns a copy with an offset added to each index.
