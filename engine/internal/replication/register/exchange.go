@@ -269,6 +269,11 @@ func (r *Register) Ask(ctx context.Context) error {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if time.Since(r.unusedAt) < returnWait && r.failure == nil { // the first witnesses may not know each other yet
+		r.mu.Unlock()
+		r.readBriefly(ctx)
+		r.mu.Lock()
+	}
 	for {
 		asked := witnesses
 		witnesses = r.witnesses(v)

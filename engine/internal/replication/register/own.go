@@ -101,7 +101,8 @@ func (r *Register) Keep(cfg OwnConfig) *Own {
 func (o *Own) renew() bool {
 	delete(o.r.owners, o.id.disk)
 	var err error
-	if o.id, err = o.id.renewed(); err != nil {
+	o.id, err = o.id.renewed()
+	if err != nil {
 		o.r.log.Warn("cannot store the ID of the disk, so the next start will look like a new disk", "err", err)
 	}
 	o.r.owners[o.id.disk], o.isCopy, o.isWitness, o.fenced = o, false, false, ringapi.Spread{}
@@ -113,7 +114,9 @@ func (o *Own) Run(ctx context.Context) error {
 	for o.cfg.Replica.Redundancy().Copies == 0 && ctx.Err() == nil { // it is not in its ring yet
 		o.pause(ctx, lookPeriod/20)
 	}
-	o.checkIdentity(ctx)
+	// The disk answers under its ID only when it has heard what the bucket and the witnesses remember of it.
+	o.r.readBriefly(ctx)
+	o.r.pollAll(ctx, o.witnesses(), nil)
 	for ctx.Err() == nil {
 		o.update()
 		o.fence(ctx)
@@ -146,14 +149,6 @@ func (o *Own) witnesses() []witness {
 	all := slices.DeleteFunc(o.r.witnesses(v), func(w witness) bool { return w.ring != o.cfg.Holder.Ring })
 	slices.SortFunc(all, func(a, b witness) int { return cmp.Compare(a.disk, b.disk) })
 	return all
-}
-
-// checkIdentity hears what the bucket and the witnesses remember of this disk, before it answers under its ID.
-func (o *Own) checkIdentity(ctx context.Context) {
-	limited, cancel := context.WithTimeout(ctx, patience)
-	defer cancel()
-	_ = o.r.read(limited) // the register goes on trying, and a later count renews the ID too
-	o.r.pollAll(ctx, o.witnesses(), nil)
 }
 
 // idleTurns is the number of updates between two exchanges of a replica that gets no spans.

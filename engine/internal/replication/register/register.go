@@ -70,6 +70,7 @@ type Register struct {
 	readAt    time.Time          // when the last successful read of the bucket began
 	changedAt time.Time          // when a disk last stopped serving
 	newDiskAt time.Time          // when this process last learned of a disk
+	unusedAt  time.Time          // when it last learned something while no ring was known to have had a push
 	failure   error              // of the last read of the bucket
 	fenced    chan struct{}      // closed and replaced when a record of this process is fenced
 }
@@ -115,6 +116,9 @@ func (r *Register) learn(e *entry) *record {
 	addr := cmp.Or(known.Addr, e.Addr)
 	if objectOf(&e.Holder).compare(objectOf(&known.Holder)) > 0 {
 		digest := digestOf(&e.Holder)
+		if !r.readAt.IsZero() && !e.InKafka {
+			r.noteIfUnused()
+		}
 		r.unsaved = r.unsaved || (digest != known.digest && (mayHold(&e.Holder) || mayHold(&known.Holder)))
 		addr = cmp.Or(e.Addr, addr)
 		known.entry, known.digest, known.learnedAt, known.isDue = *e, digest, time.Now(), false
@@ -156,6 +160,13 @@ func (r *Register) hasBeenUsed(ringName string) bool {
 		}
 	}
 	return false
+}
+
+// noteIfUnused sets unusedAt. The caller holds mu.
+func (r *Register) noteIfUnused() {
+	if !r.hasBeenUsed(ringapi.HeldByIngesters) && !r.hasBeenUsed(ringapi.HeldByLiveStores) {
+		r.unusedAt = time.Now()
+	}
 }
 
 func nudge(wake chan<- struct{}) {

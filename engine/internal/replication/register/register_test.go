@@ -50,18 +50,24 @@ type process struct {
 	has  atomic.Bool // spans outside the bucket
 }
 
-func withCluster(t *testing.T, script func(c *cluster)) {
+// withNewCluster runs a script on three ingesters that have had no push.
+func withNewCluster(t *testing.T, script func(c *cluster)) {
 	synctest.Test(t, func(t *testing.T) {
 		c := &cluster{t: t, dir: t.TempDir(), entries: map[string]ring.Instance{}, processes: map[string]*process{}}
 		var err error
-		if c.Bucket, err = local.Open(filepath.Join(c.dir, "bucket")); err != nil {
-			t.Fatal(err)
-		}
+		c.Bucket, err = local.Open(filepath.Join(c.dir, "bucket"))
+		c.must(err)
 		defer func() { c.kill(slices.Collect(maps.Keys(c.processes))...) }()
 		for _, id := range []string{"a", "b", "c"} {
 			c.start(id)
 		}
 		time.Sleep(time.Second)
+		script(c)
+	})
+}
+
+func withCluster(t *testing.T, script func(c *cluster)) {
+	withNewCluster(t, func(c *cluster) {
 		for _, id := range []string{"a", "b", "c"} {
 			c.push(id, 2)
 		}
@@ -281,6 +287,21 @@ func TestAQueryLearnsOfDisksThatItsRingLacks(t *testing.T) {
 			c.push(id, 2)
 		}
 		c.expect(q, "the ring of this querier lacks: ")
+	})
+}
+
+func TestAQueryLearnsOfAFirstDiskThatKnowsNoOther(t *testing.T) {
+	withNewCluster(t, func(c *cluster) {
+		old := c.view()
+		for _, id := range []string{"a", "b", "c"} {
+			c.kill(id)
+			c.open(id, func() View { return old }, true)
+		}
+		q := c.open("querier", func() View { return old }, false)
+		c.open("d", func() View { return View{Ingesters: ring.New(ring.NewDesc(), old.Ingesters.Config())} }, true)
+		time.Sleep(time.Second)
+		c.push("d", 1)
+		c.expect(q, "the ring of this querier lacks: d")
 	})
 }
 
