@@ -1,5 +1,5 @@
-// Package planner gives the plan of a querier what the rings cannot show: the disks that are on record, and whether this
-// node sees the cluster at all.
+// Package planner gives the plan of a querier what the rings cannot show: the disks that are on record, and whether
+// this node sees the cluster at all.
 package planner
 
 import (

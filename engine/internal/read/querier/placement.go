@@ -34,7 +34,7 @@ type placed struct {
 // settings returns what the replicas of a group compare with their own placement.
 func (r *placed) settings(g *group) *query.Placement {
 	p := &query.Placement{Process: cmp.Or(r.ID, "the querier"), Receives: g.hasPushes(), NeedsAll: g.isWeak()}
-	if g.ring == ringapi.HeldByLiveStores { // the owners of a partition share all its spans, whatever the other settings are
+	if g.ring == ringapi.HeldByLiveStores { // the owners of a partition share all its spans, whatever the settings are
 		p.Receives = p.Receives || (r.at.InPartitions && r.at.Pushed)
 		return p
 	}

@@ -204,14 +204,17 @@ func TestFailures(t *testing.T) {
 		code    codes.Code
 	}{
 		{"another replica has the spans", either, map[string]error{"k2": errDown}, nil, "", codes.OK},
-		{"no other replica has them", both, map[string]error{"k2": errDown}, nil, "recent spans of k2: connection refused", codes.OK},
+		{"no other replica has them", both, map[string]error{"k2": errDown}, nil,
+			"recent spans of k2: connection refused", codes.OK},
 		{"older release", either, map[string]error{"k2": errOldRelease}, nil, "", codes.OK},
-		{"older release, no other replica", both, map[string]error{"k2": errOldRelease}, nil, "recent spans of k2: the request needs protocol version 2", codes.OK},
+		{"older release, no other replica", both, map[string]error{"k2": errOldRelease}, nil,
+			"recent spans of k2: the request needs protocol version 2", codes.OK},
 		{"missing in the plan", Plan{Replicas: two, Missing: []gap.Gap{{Text: "partition 7"}}}, nil, nil, "partition 7",
 			codes.OK},
 		{"block gone", Plan{Replicas: two}, nil, []string{"b9"}, "block b9: no such block", codes.OK},
 		{"all fail", either, map[string]error{"k1": errDown, "k2": errDown}, nil, "", codes.Unavailable},
-		{"invalid request", either, map[string]error{"k2": status.Error(codes.InvalidArgument, "no")}, nil, "", codes.InvalidArgument},
+		{"invalid request", either, map[string]error{"k2": status.Error(codes.InvalidArgument, "no")}, nil,
+			"", codes.InvalidArgument},
 		{"over a limit", Plan{Replicas: two}, map[string]error{"k2": status.Error(codes.ResourceExhausted, "too much")}, nil, "", codes.ResourceExhausted},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
@@ -396,7 +399,8 @@ func TestCancellation(t *testing.T) {
 
 func TestSlowReplicaIsLeftOut(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := &cluster{plan: always(withCopies(1, "k1")), hang: make(chan struct{}), sources: map[string]columnar.Source{"b1": spans(t, 5)}}
+		c := &cluster{plan: always(withCopies(1, "k1")), hang: make(chan struct{}),
+			sources: map[string]columnar.Source{"b1": spans(t, 5)}}
 		a, err := c.querier().RunJob(t.Context(), &query.Job{Request: searchRequest(), Recent: true, Blocks: []string{"b1"}})
 		if err != nil || matched(t, a) != 5 ||
 			!strings.Contains(strings.Join(gap.Texts(a.Missing), ""), "recent spans of k1") {

@@ -174,7 +174,8 @@ func (m design) writes(w *world, add adder) {
 
 func (w *world) store(span, d int) {
 	w.spans[d] |= 1 << span
-	if w.storedBy[span] |= 1 << d; w.storedBy[span] == w.sentTo[span] {
+	w.storedBy[span] |= 1 << d
+	if w.storedBy[span] == w.sentTo[span] {
 		w.acked |= 1 << span
 	}
 	if (w.sentTo[span] &^ givenUp).size() == 1 { // the evidence must be later than a weak push

@@ -1,9 +1,9 @@
 // Package register knows which disks may hold acknowledged spans that are not in the bucket, also after every process
 // has restarted.
 //
-// Each replica keeps the record of its own disk ([Own]), and each process collects the records ([Register]). A result is
-// complete unless the disks that it has done without may have all copies of a span, see [ringapi.HolderIsNeeded]. That
-// rule is right because three things always hold:
+// Each replica keeps the record of its own disk ([Own]), and each process collects the records ([Register]). A result
+// is complete unless the disks that it has done without may have all copies of a span, see [ringapi.HolderIsNeeded].
+// That rule is right because three things always hold:
 //
 //  1. A span is acknowledged only under a record that no later query can overlook, and that claims no more copies than
 //     the span has (fence.go, exchange.go).
@@ -273,7 +273,8 @@ func (r *Register) Forget(ctx context.Context, req ringapi.ForgetDisks) error {
 	for _, d := range r.look(v) {
 		// The last record of a dead process may be later than its ring entry, which the operator has seen.
 		seen, isNamed := req.Versions[d.Disk]
-		if d.State == ringapi.HolderHolds && isNamed && (d.Version <= seen || (ringapi.HolderIsOpen(&d.Holder) && !d.Responds)) {
+		isSame := d.Version <= seen || (ringapi.HolderIsOpen(&d.Holder) && !d.Responds)
+		if d.State == ringapi.HolderHolds && isNamed && isSame {
 			named = append(named, d.Holder)
 		} else if d.State == ringapi.HolderForgotten {
 			gone = append(gone, d.Holder)

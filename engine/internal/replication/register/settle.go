@@ -76,7 +76,7 @@ func (o *Own) isWeak() bool {
 // export is acknowledged with a copy on any of them. The caller holds mu.
 func (o *Own) absentPartners(v View) (absent []census.Disk, since time.Time) {
 	for _, d := range o.r.look(v) {
-		if !d.InRing && mayHold(&d.Holder) && !d.InKafka && d.Disk != o.id.disk && isPartner(&d.Holder, &o.cfg.Holder) {
+		if isAbsent(&d) && d.Disk != o.id.disk && isPartner(&d.Holder, &o.cfg.Holder) {
 			rec := o.r.records[d.Disk]
 			// A push that the disk has stored can reach its partner later, and is acknowledged only then.
 			last := []time.Time{since, rec.absentSince.Add(o.cfg.LongestExport), rec.heardAt.Add(o.cfg.LongestExport)}
@@ -85,6 +85,8 @@ func (o *Own) absentPartners(v View) (absent []census.Disk, since time.Time) {
 	}
 	return absent, since
 }
+
+func isAbsent(d *census.Disk) bool { return !d.InRing && mayHold(&d.Holder) && !d.InKafka }
 
 func isPartner(a, b *ringapi.Holder) bool { return a.Ring == b.Ring && a.Partition == b.Partition }
 
@@ -129,7 +131,7 @@ func (o *Own) closeCopied(v View, absent []census.Disk) (closed []entry) {
 
 // closeOrphans closes the records of forgotten disks that have no partner left to copy anything. The caller holds mu.
 func (r *Register) closeOrphans(v View) {
-	absent := slices.DeleteFunc(r.look(v), func(d census.Disk) bool { return d.InRing || !mayHold(&d.Holder) || d.InKafka })
+	absent := slices.DeleteFunc(r.look(v), func(d census.Disk) bool { return !isAbsent(&d) })
 	orphans := slices.DeleteFunc(closable(absent), func(d census.Disk) bool { return len(v.members(&d.Holder)) > 0 })
 	for _, h := range ringapi.LostHolders(census.Holders(orphans)) {
 		h.State = ringapi.HolderLost
@@ -137,8 +139,8 @@ func (r *Register) closeOrphans(v View) {
 	}
 }
 
-// holdsUpRollout reports whether this replica is on a new disk, and the next stop of a rollout may destroy the last copy
-// of a span. A span has lost a copy if a disk is absent. It may also have lost one on a member that is down, which
+// holdsUpRollout reports whether this replica is on a new disk, and the next stop of a rollout may destroy the last
+// copy of a span. A span has lost a copy if a disk is absent. It may also have lost one on a member that is down, which
 // matters if replicas stop without an upload. The caller holds mu.
 func (o *Own) holdsUpRollout(absent []census.Disk) bool {
 	mayDestroy := len(absent) > 0 || (!o.cfg.UploadsAtEnd && o.r.hasBeenUsed(o.cfg.Holder.Ring))
@@ -162,6 +164,6 @@ func (o *Own) Ready() error {
 	if len(absent) > 0 {
 		of = census.Names(absent)
 	}
-	return fmt.Errorf("the replicas are still copying the spans of %s, for which all of them must run; see: ringctl status",
-		of)
+	return fmt.Errorf("the replicas are still copying the spans of %s, for which all of them must run; "+
+		"see: ringctl status", of)
 }

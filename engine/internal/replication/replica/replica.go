@@ -21,10 +21,11 @@
 //
 // # When the placement changes
 //
-// The ring, the replication factor, zone awareness and shard sizes are read together, as one snapshot (snapshot.go). The
-// decisions are made by a core without locks or calls (core.go), which confirms a query only if the placement stayed
-// the same meanwhile. It knows nothing about earlier placements. It copies from every other replica whatever that has of
-// its tokens, and reports which disks it has heard (judge.go). Package register says whether these are enough.
+// The ring, the replication factor, zone awareness and shard sizes are read together, as one snapshot (snapshot.go).
+// The decisions are made by a core without locks or calls (core.go), which confirms a query only if the placement
+// stayed the same meanwhile. It knows nothing about earlier placements. It copies from every other replica whatever
+// that has of its tokens, and reports which disks it has heard (judge.go). Package register says whether these are
+// enough.
 package replica
 
 import (

@@ -185,7 +185,8 @@ func (s *sim) register(owned int32) *node {
 	n.store.clear()
 	n.store.scanTakes = s.scanTakes
 	s.nodes = append(s.nodes, n)
-	s.instances.Instances[n.id] = ring.Instance{ID: n.id, Addr: n.id, Zone: n.zone, State: ring.Active, Timestamp: time.Now().Unix(), RegisteredTimestamp: time.Now().Unix(), Tokens: tokens}
+	s.instances.Instances[n.id] = ring.Instance{ID: n.id, Addr: n.id, Zone: n.zone, State: ring.Active,
+		Timestamp: time.Now().Unix(), RegisteredTimestamp: time.Now().Unix(), Tokens: tokens}
 	s.publish(n)
 	if owned != noPartition {
 		partition.AddOwner(s.partitions, n.id, owned, partition.OwnerActive, time.Now())

@@ -41,7 +41,8 @@ func (m *movingRing) pushTraces(n int) {
 // confirmInSteps drives the core of a replica through a confirmation of all tokens, and calls between before each step.
 func confirmInSteps(t *testing.T, r *Replica, between func()) error {
 	conns := r.reachable()
-	f, since := &confirmation{tenant: "t", wanted: requested(nil), epoch: r.core.epoch, results: map[string]error{}}, time.Now()
+	f := &confirmation{tenant: "t", wanted: requested(nil), epoch: r.core.epoch, results: map[string]error{}}
+	since := time.Now()
 	for _, to := range conns {
 		between()
 		b := decide(r.Reconciler, func(c *core, now time.Time) *backfill { return c.prepareBackfill(to.link, "t", now) })

@@ -34,10 +34,12 @@ func Absences(disks []Disk) (all []ringapi.Absence) {
 	return all
 }
 
-// Needed returns the disks without which a result may lack acknowledged spans, given all disks that it has done without.
+// Needed returns the disks without which a result may lack acknowledged spans, given all disks that it has not heard.
 func Needed(unheard []Disk) []Disk {
 	records := Holders(unheard)
-	return slices.DeleteFunc(slices.Clone(unheard), func(d Disk) bool { return !ringapi.HolderIsNeeded(&d.Holder, records) })
+	return slices.DeleteFunc(slices.Clone(unheard), func(d Disk) bool {
+		return !ringapi.HolderIsNeeded(&d.Holder, records)
+	})
 }
 
 // Gaps describes what a result lacks without some needed disks, and how to get it back.
