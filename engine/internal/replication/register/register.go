@@ -199,12 +199,12 @@ func (r *Register) await(ctx context.Context) bool {
 const returnWait = 30 * time.Second
 
 // Disks returns the disks that may have spans of a range of time, for a query that knows a view. mayReturn says that a
-// disk has gone only just now, so that the query should wait a moment for it.
+// disk has gone or has come only just now, so that the query should wait a moment for its ring to show the disk.
 func (r *Register) Disks(v View, from, to time.Time) (disks []census.Disk, mayReturn bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	disks = slices.DeleteFunc(r.look(v), func(d census.Disk) bool { return !ringapi.HolderOverlaps(&d.Holder, from, to) })
-	return disks, time.Since(r.changedAt) < returnWait
+	return disks, min(time.Since(r.changedAt), time.Since(r.newDiskAt)) < returnWait
 }
 
 // Absent returns the disks whose spans queries cannot read, sorted by name. It sets Needed only where no ring shows the
