@@ -80,6 +80,8 @@ type (
 	QuerierConfig = config.QuerierConfig
 	// FrontendConfig configures the HTTP API.
 	FrontendConfig = config.FrontendConfig
+	// SLOConfig sets when a query counts as within its SLO.
+	SLOConfig = config.SLOConfig
 	// WorkerConfig configures compaction and retention.
 	WorkerConfig = config.WorkerConfig
 	// GeneratorConfig makes metrics of spans.

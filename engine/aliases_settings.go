@@ -131,6 +131,8 @@ type (
 	RateStrategy = tenant.RateStrategy
 	// ReadLimits limits queries.
 	ReadLimits = tenant.Read
+	// BlockedQuery refuses some queries of a tenant.
+	BlockedQuery = tenant.BlockedQuery
 	// CompactionLimits configures the retention and compaction of blocks.
 	CompactionLimits = tenant.Compaction
 	// GlobalLimits holds limits that apply to writes, compaction and reads.
