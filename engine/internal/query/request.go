@@ -45,6 +45,9 @@ type Request struct {
 	Locate []trace.ID
 	// WholeTraces requires that every trace is evaluated in one place, with all of its spans.
 	WholeTraces bool
+	// Margin is the time around the range for which the query-frontend has listed blocks too. Their spans complete the
+	// traces of the range, so the result is partial if they are missing.
+	Margin time.Duration
 	// BoundaryBlocks lists the blocks just older than RecentBlocks. With WholeTraces, replicas evaluate the traces that lie
 	// in both.
 	BoundaryBlocks []string
@@ -78,19 +81,34 @@ type Request struct {
 // OtherView is the text of a gap with the code [gap.OtherView].
 const OtherView = "the querier and the replica do not know the same ring yet"
 
-// TimeRange returns the time that the request covers, in Unix nanoseconds. An end of 0 is open.
+// TimeRange returns the time of the spans that the request needs, in Unix nanoseconds. An end of 0 is open.
 func (q *Request) TimeRange() (start, end int64) {
 	switch {
 	case q.Search != nil:
-		return q.Search.Start, q.Search.End
+		start, end = q.Search.Start, q.Search.End
 	case q.Metrics != nil:
-		return q.Metrics.Start, q.Metrics.End
+		start, end = q.Metrics.Start, q.Metrics.End
 	case q.Tags != nil:
-		return q.Tags.Start, q.Tags.End
+		start, end = q.Tags.Start, q.Tags.End
 	case q.TagValues != nil:
-		return q.TagValues.Start, q.TagValues.End
+		start, end = q.TagValues.Start, q.TagValues.End
 	}
-	return 0, 0
+	return dedup.Widen(start, end, q.Margin)
+}
+
+// NeededMargin returns the value for Margin. It is 0 if the parts of a trace can be evaluated apart.
+func (q *Request) NeededMargin(ctx context.Context) time.Duration {
+	switch {
+	case q.Metrics != nil:
+		return q.Metrics.Margin()
+	case q.Tags != nil:
+		return q.Tags.Margin(ctx)
+	case q.TagValues != nil:
+		return q.TagValues.Margin(ctx)
+	case q.Search != nil && NeedsWholeTraces(q.Search.Query):
+		return search.Margin
+	}
+	return 0
 }
 
 // CountOnce reports whether the request is divided between replicas by the tokens of traces, so that one replica evaluates all

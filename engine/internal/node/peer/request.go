@@ -3,6 +3,7 @@ package peer
 import (
 	"cmp"
 	"strings"
+	"time"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -49,7 +50,7 @@ func encodeRequest(q *query.Request, role Role) *peerpb.QueryRequest {
 		Inputs:    mapValues(q.Inputs, func(ids []string) *peerpb.BlockList { return &peerpb.BlockList{Ids: ids} }),
 		OwnBlocks: q.OwnBlocks, Placement: encodePlacement(q.Placement), Late: encodeLateCheck(q.Late),
 		MayDecline: q.MayDecline, Open: encodeOpenCheck(q.Open), Locate: joinIDs(q.Locate), Disk: q.Disk,
-		ShareIndex: q.TraceShare.Index, ShareOf: q.TraceShare.Of,
+		ShareIndex: q.TraceShare.Index, ShareOf: q.TraceShare.Of, Margin: int64(q.Margin),
 	}
 	switch {
 	case q.TraceID != nil:
@@ -106,7 +107,7 @@ func decodeRequest(r *peerpb.QueryRequest) (*query.Request, error) {
 		ViewTime: r.GetViewTime(), Deletions: r.GetDeletions(),
 		MaxTraceBytes: int(r.GetMaxTraceBytes()), Inputs: mapValues(r.GetInputs(), (*peerpb.BlockList).GetIds),
 		OwnBlocks: r.GetOwnBlocks(), Placement: decodePlacement(r.GetPlacement()), Late: decodeLateCheck(r.GetLate()),
-		MayDecline: r.GetMayDecline(), Disk: r.GetDisk(),
+		MayDecline: r.GetMayDecline(), Disk: r.GetDisk(), Margin: time.Duration(r.GetMargin()),
 		TraceShare: trace.Share{Index: r.GetShareIndex(), Of: r.GetShareOf()},
 	}
 	var err error

@@ -99,11 +99,16 @@ func (c *divider) choose(ctx context.Context, d *division, named planner.IDs, li
 // chooseNewest restricts a division to a sample of the newest candidates, if there are enough.
 func (c *divider) chooseNewest(ctx context.Context, d *division, limit int) (sample planner.Sample, err error) {
 	if limit == 0 || limit > planner.MaxNewest || c.Candidates == nil || c.NewestFirst ||
-		slices.ContainsFunc(d.segments, func(p *segment) bool { return p.use != UseAll }) {
+		slices.ContainsFunc(d.segments, (*segment).dependsOnPlace) {
 		return sample, nil
 	}
+	inRange := views(d.segments)
+	if at := slices.IndexFunc(d.segments, func(p *segment) bool { return p.inMargin }); at >= 0 {
+		inRange = inRange[:at]
+	}
 	err = c.Run(1, func(int) (err error) { // a runner turns panics into errors
-		sample, err = c.Candidates.filter.Newest(ctx, views(d.segments), limit, planner.Window{Start: c.Start, End: c.End})
+		sample, err = c.Candidates.filter.Newest(ctx, inRange, limit, planner.Window{Start: c.Start, End: c.End})
+		sample.RuledOut = append(sample.RuledOut, make([]bool, len(d.segments)-len(inRange))...)
 		if err != nil || sample.IDs == nil {
 			return err
 		}

@@ -15,7 +15,7 @@ import (
 
 // onlyDropsCopies reports whether shared traces serve only to mask copies, and to join the few that need it.
 func (c *divider) onlyDropsCopies(segments []*segment) bool {
-	hasUses := !c.blocksFirst() && slices.ContainsFunc(segments, func(p *segment) bool { return p.use != UseAll })
+	hasUses := !c.blocksFirst() && slices.ContainsFunc(segments, (*segment).dependsOnPlace)
 	needsWholes := c.JoinTraces && (!c.OnlyRoots || c.RootNames || c.TraceTimes)
 	return !hasUses && !needsWholes && !c.screens() && c.Ranker == nil
 }

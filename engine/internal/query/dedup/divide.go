@@ -114,20 +114,26 @@ func forbidsShortcuts(sources []columnar.Source) bool {
 	})
 }
 
-// listSegments returns the segments that may have rows for the request. Of several copies of a span, that of the first
-// segment stays.
+// listSegments returns the segments that may have rows for the request, and last those of the margin. Of several copies
+// of a span, that of the first segment stays.
 func (c *divider) listSegments(
 	ctx context.Context, sources []columnar.Source, ranges []IDRange,
 ) (segments []*segment) {
+	var margin []*segment
+	from, to := Widen(c.Start, c.End, c.Margin)
 	for origin, src := range sources {
 		for _, seg := range src.Segments() {
 			info, lost := seg.Info(), excluded(ctx, src, seg)
-			if outsideTime(info, c.Start, c.End) || outside(ranges, info) || lost.Count() == info.Rows {
+			if OutsideTime(info, from, to) || outside(ranges, info) || lost.Count() == info.Rows {
 				continue
 			}
 			p := &segment{
 				source: src.Name(), use: useOf(src), seg: seg, info: info, lost: lost,
 				nearHidden: hiddenOf(src)[seg] != nil, origin: origin,
+			}
+			if OutsideTime(info, c.Start, c.End) { // so it has no effect on which place evaluates a trace
+				p.use, p.inMargin, margin = UseToComplete, true, append(margin, p)
+				continue
 			}
 			if p.use == UseToExclude {
 				p.live = columnar.NewBitmap(info.Rows)
@@ -138,7 +144,7 @@ func (c *divider) listSegments(
 	if c.blocksFirst() {
 		recentBlocksFirst(segments)
 	}
-	return segments
+	return append(segments, margin...)
 }
 
 // countOnce makes every span of the shared traces count once: in joined units, or in one of the segments.
@@ -205,7 +211,7 @@ func (c *divider) mustJoin(o *overlap) bool {
 func (c *divider) units(d *division) []*Unit {
 	units := d.joined
 	for _, p := range d.segments {
-		if !p.isEmpty() {
+		if !p.isEmpty() && !p.inMargin { // what is left in the margin belongs to no trace of the range
 			units = append(units, &Unit{
 				Source: p.source, info: *p.info, seg: p.seg, live: p.live, noMatch: p.noMatch, nearHidden: p.nearHidden,
 				roots: p.roots, origin: p.origin,

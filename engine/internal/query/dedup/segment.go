@@ -24,6 +24,9 @@ type segment struct {
 	// passive is set during a comparison that concerns only the traces of other segments; see [numberSharedIDs].
 	passive bool
 
+	// inMargin says that the segment lies outside the range of the request; see [Options.Margin].
+	inMargin bool
+
 	// For its unit.
 	noMatch, nearHidden bool
 	roots               *sharedRoots
@@ -43,6 +46,9 @@ func views(segments []*segment) []planner.Segment {
 	}
 	return out
 }
+
+// dependsOnPlace reports whether another place may evaluate some of its traces in the range of the request.
+func (p *segment) dependsOnPlace() bool { return p.use != UseAll && !p.inMargin }
 
 func (p *segment) isEmpty() bool { return p.live != nil && p.live.Empty() }
 

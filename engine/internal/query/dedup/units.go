@@ -3,6 +3,7 @@ package dedup
 import (
 	"context"
 	"sort"
+	"time"
 	"strconv"
 
 	"github.com/cespare/xxhash/v2"
@@ -106,6 +107,8 @@ type Options struct {
 	Tokens     []ring.TokenRange // only traces with these tokens; nil: all
 	IDs        []IDRange         // only traces with these ids; nil: all
 	Start, End int64             // Unix ns; only segments with a span in [Start, End]; 0: open
+	// Margin adds the segments that are at most this far from [Start, End]. They only complete the traces of the others.
+	Margin time.Duration
 	// RecentBlockTokens replaces Tokens for sources with [UseRecentBlock]. With JoinTraces, the traces of other sources get
 	// their spans from these as well; without it, spans of other sources count unless a recent block has them too.
 	RecentBlockTokens []ring.TokenRange
@@ -131,6 +134,15 @@ type Options struct {
 func (o *Options) SetUse(u planner.TraceUse) {
 	o.JoinTraces, o.OnlyRoots = u != planner.TraceUse{}, !u.Joined
 	o.RootNames, o.TraceTimes, o.NoRootTest = u.RootNames, u.Times, !u.RootTest
+	o.Margin = u.Margin()
+}
+
+// Widen adds a margin to both ends of a time range in Unix ns. A bound of 0 is open.
+func Widen(start, end int64, margin time.Duration) (from, to int64) {
+	if end != 0 {
+		end = max(end, end+int64(margin)) // without an overflow
+	}
+	return max(start-int64(margin), min(start, 0)), end
 }
 
 // SegmentUnits returns one unit per segment with a span in [start, end], newest first. Spans that several segments have
@@ -140,7 +152,7 @@ func SegmentUnits(ctx context.Context, sources []columnar.Source, start, end int
 	for origin, src := range sources {
 		for _, seg := range src.Segments() {
 			info, lost := seg.Info(), excluded(ctx, src, seg)
-			if outsideTime(info, start, end) || lost.Count() == info.Rows {
+			if OutsideTime(info, start, end) || lost.Count() == info.Rows {
 				continue
 			}
 			u := &Unit{Source: src.Name(), origin: origin, info: *info, seg: seg, nearHidden: hiddenOf(src)[seg] != nil}
@@ -156,8 +168,8 @@ func SegmentUnits(ctx context.Context, sources []columnar.Source, start, end int
 	return units
 }
 
-// outsideTime reports whether a segment has no span in [start, end]; 0 is open.
-func outsideTime(info *columnar.Info, start, end int64) bool {
+// OutsideTime reports whether a segment has no span in [start, end]; 0 is open.
+func OutsideTime(info *columnar.Info, start, end int64) bool {
 	return info.Rows == 0 || start != 0 && info.End < start || end != 0 && info.Start > end
 }
 

@@ -100,7 +100,7 @@ func (c *divider) applyUses(ctx context.Context, d *division) error {
 			}
 		}
 	}
-	if !sides || c.blocksFirst() {
+	if !sides || d.unnumbered || c.blocksFirst() {
 		return nil
 	}
 	if err := c.applyRecentBlocks(ctx, d, own); err != nil {
@@ -109,7 +109,7 @@ func (c *divider) applyUses(ctx context.Context, d *division) error {
 	for _, p := range segments {
 		switch p.use {
 		case UseToComplete:
-			p.keepShared(func(index uint32) bool { return own.Has(index) })
+			p.keepShared(func(index uint32) bool { return own.Has(index) && !others.Has(index) })
 		case UseUnlessExcluded:
 			p.dropShared(func(index uint32) bool { return others.Has(index) })
 		case UseToExclude:

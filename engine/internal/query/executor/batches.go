@@ -84,8 +84,7 @@ func (l *batchLister) list(ctx context.Context, source columnar.Source) (batches
 	defer panics.Recover(&err)
 	var unread []readplan.Step
 	for _, segment := range source.Segments() {
-		info, w := segment.Info(), l.check.Within
-		if info.Rows == 0 || (w.Start != 0 && info.End < w.Start) || (w.End != 0 && info.Start > w.End) {
+		if dedup.OutsideTime(segment.Info(), l.check.Within.Start, l.check.Within.End) {
 			continue
 		}
 		if head, ok := segment.(growingSegment); ok {

@@ -21,7 +21,7 @@ func Locate(ctx context.Context, job *query.Job, blocks Blocks) (*query.Response
 		defer panics.Recover(&errs[i])
 		var block columnar.Source
 		if block, errs[i] = q.openBlock(ctx, job.Blocks[i]); errs[i] == nil {
-			found[i], errs[i] = locateInBlock(ctx, block, job.Locate)
+			found[i], errs[i] = locateInBlock(ctx, block, &job.Request)
 		}
 		return nil
 	})
@@ -41,8 +41,10 @@ func Locate(ctx context.Context, job *query.Job, blocks Blocks) (*query.Response
 // probably passes by chance, and the IDs of the row group must be read anyway.
 const maxFiltered = 64
 
-// locateInBlock returns the given trace IDs that a block has. The IDs must ascend.
-func locateInBlock(ctx context.Context, block columnar.Source, ids []trace.ID) ([]trace.ID, error) {
+// locateInBlock returns the wanted trace IDs that a block has in the row groups of the request's time range.
+func locateInBlock(ctx context.Context, block columnar.Source, req *query.Request) ([]trace.ID, error) {
+	ids := req.Locate
+	from, to := req.TimeRange()
 	wantedIn := func(s columnar.Segment) []trace.ID {
 		return dedup.IDRange{First: s.Info().MinID, Last: s.Info().MaxID}.Select(ids)
 	}
@@ -50,7 +52,7 @@ func locateInBlock(ctx context.Context, block columnar.Source, ids []trace.ID) (
 	var steps []readplan.Step
 	for _, segment := range block.Segments() {
 		n := len(wantedIn(segment))
-		if n > 0 && segment.Info().Rows > 0 {
+		if n > 0 && !dedup.OutsideTime(segment.Info(), from, to) {
 			steps = append(steps, readplan.Step{Segment: segment})
 		}
 		if n > maxFiltered {

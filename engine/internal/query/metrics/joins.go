@@ -1,6 +1,8 @@
 package metrics
 
 import (
+	"time"
+
 	"github.com/ringctl/ringctl/engine/internal/query/internal/planner"
 	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
@@ -8,13 +10,27 @@ import (
 // JoinsSpans reports whether a query, with or without a metrics function, gives other results for the parts of a trace
 // than for the whole trace. Unlike [traceql.Query.NeedsWholeTraces], it is false for a mere test for root spans.
 func JoinsSpans(q *traceql.Query) bool {
-	var use planner.TraceUse
+	use := traceUseOf(q)
+	return use.Joined || use.RootNames || use.Times
+}
+
+// Margin returns the time around the range in which the request reads further spans of its traces. It is 0 if the parts
+// of a trace can be evaluated apart, and for malformed requests.
+func (r *Request) Margin() time.Duration {
+	q, err := traceql.Parse(r.Query)
+	if err != nil {
+		return 0
+	}
+	return traceUseOf(q).Margin()
+}
+
+func traceUseOf(q *traceql.Query) (use planner.TraceUse) {
 	if q.Metric != nil {
 		addMetricUse(&use, q.Metric)
 	} else {
 		use.AddStages(q.Pipeline.Stages...)
 	}
-	return use.Joined || use.RootNames || use.Times
+	return use
 }
 
 func addMetricUse(use *planner.TraceUse, expr traceql.MetricExpr) {

@@ -5,9 +5,9 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/query/eval"
+	"github.com/ringctl/ringctl/engine/internal/query/internal/planner"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
@@ -22,9 +22,9 @@ const (
 	Oldest  Order = "oldest"
 )
 
-// OrderMargin is the time around the range of an ordered search in which it reads further spans of its traces.
-// Without it, the position of a trace would change when its blocks are merged.
-const OrderMargin = 30 * time.Minute
+// Margin is the time around the range of a search in which it reads further spans of its traces. Without it, the result
+// and the position of a trace would change when its blocks are merged.
+const Margin = planner.TraceMargin
 
 // OrderOf returns the order that the hints of a query ask for.
 func OrderOf(q *traceql.Query) (Order, error) {
@@ -64,17 +64,6 @@ func (o Order) key(start, end int64) int64 {
 
 func (p Position) compare(o Position) int {
 	return cmp.Or(cmp.Compare(p.Key, o.Key), bytes.Compare(p.ID[:], o.ID[:]))
-}
-
-// Widen returns the range of the spans that a search in the order reads. A bound of 0 is open.
-func (o Order) Widen(start, end int64) (from, to int64) {
-	if o == "" {
-		return start, end
-	}
-	if end != 0 {
-		end += int64(OrderMargin)
-	}
-	return max(start-int64(OrderMargin), 0), end
 }
 
 // Merge is [Result.Merge] for results in the order.

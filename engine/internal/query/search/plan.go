@@ -25,6 +25,7 @@ type Plan struct {
 	shown       []*traceql.Attr
 	filterNeeds readplan.Needs // of pipe
 	mostRecent  bool
+	wholeTraces bool
 	allowShares bool
 	scans       freelist.List[eval.Scan]
 }
@@ -47,7 +48,7 @@ func Prepare(req Request) (*Plan, error) {
 	if req.Order, err = OrderOf(q); err != nil {
 		return nil, err
 	}
-	p := &Plan{req: req}
+	p := &Plan{req: req, wholeTraces: q.NeedsWholeTraces()}
 	if p.pipe, err = eval.NewPipeline(q.Pipeline); err != nil {
 		return nil, err
 	}
@@ -74,12 +75,18 @@ func (p *Plan) Units(ctx context.Context, sources []columnar.Source, run dedup.R
 }
 
 func (p *Plan) options(run dedup.Runner) dedup.Options {
-	start, end := p.req.Order.Widen(p.req.Start, p.req.End)
-	return dedup.Options{
-		Tenant: p.req.Tenant, Tokens: p.req.Tokens, IDs: p.req.IDs, RecentBlockTokens: p.req.RecentBlockTokens, Start: start, End: end,
-		JoinTraces: true, Candidates: p.cand, RareShare: dedup.RareShare, NewestFirst: p.mostRecent, Run: run,
-		LazyFields: true, AllowShares: p.allowShares,
+	o := dedup.Options{
+		Tenant: p.req.Tenant, Tokens: p.req.Tokens, IDs: p.req.IDs, RecentBlockTokens: p.req.RecentBlockTokens,
+		Start: p.req.Start, End: p.req.End, JoinTraces: true, Candidates: p.cand, RareShare: dedup.RareShare,
+		NewestFirst: p.mostRecent, Run: run, LazyFields: true, AllowShares: p.allowShares,
 	}
+	switch {
+	case p.req.Order != "": // a trace has a position even if its spans lie only before and after the range
+		o.Start, o.End = dedup.Widen(o.Start, o.End, Margin)
+	case p.wholeTraces:
+		o.Margin = Margin
+	}
+	return o
 }
 
 // Search divides the sources and returns the result of evaluate for the units. Usually it evaluates only the newest

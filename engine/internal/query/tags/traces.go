@@ -2,6 +2,7 @@ package tags
 
 import (
 	"context"
+	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/query/dedup"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
@@ -15,19 +16,26 @@ type Traces struct {
 	IDs                       []dedup.IDRange
 }
 
-// NeedsWholeTraces reports whether the parts of a trace cannot be evaluated apart. It is false for malformed requests.
-func (r *Request) NeedsWholeTraces(ctx context.Context) bool {
+// Margin returns the time around the range in which the request reads further spans of its traces. It is 0 if the parts
+// of a trace can be evaluated apart, and for malformed requests.
+func (r *Request) Margin(ctx context.Context) time.Duration {
 	f, err := newFilter(ctx, r.Query, 0, 0)
-	return err == nil && f.needsTraces()
+	if err != nil {
+		return 0
+	}
+	return f.use.Margin()
 }
 
-// NeedsWholeTraces is [Request.NeedsWholeTraces] for values.
-func (r *ValuesRequest) NeedsWholeTraces(ctx context.Context) bool {
+// Margin is [Request.Margin] for values.
+func (r *ValuesRequest) Margin(ctx context.Context) time.Duration {
 	_, f, err := r.compile(ctx)
-	return err == nil && f.needsTraces()
+	if err != nil {
+		return 0
+	}
+	return f.use.Margin()
 }
 
-// JoinsSpans is [Request.NeedsWholeTraces], but false for a mere test for root spans.
+// JoinsSpans reports whether the request needs more of whole traces than a test for root spans.
 func (r *Request) JoinsSpans(ctx context.Context) bool {
 	f, err := newFilter(ctx, r.Query, 0, 0)
 	return err == nil && f.joinsSpans()

@@ -20,6 +20,9 @@ const completeBatch = 10_000
 // those of jobs and replicas that found no match in the trace or had enough other traces.
 func (s *session) completeTraces(req query.Request, w timeRange, found *result) error {
 	defer s.pauseStreaming()()
+	if w.mayCut(found.Search.Traces) {
+		w.start, w.end = dedup.Widen(w.start, w.end, search.Margin)
+	}
 	for batch := range slices.Chunk(found.Search.Traces, completeBatch) {
 		traces := make(map[trace.ID]*search.Trace, len(batch))
 		for i := range batch {
@@ -36,6 +39,17 @@ func (s *session) completeTraces(req query.Request, w timeRange, found *result) 
 		return cmp.Or(cmp.Compare(b.Start, a.Start), bytes.Compare(a.ID[:], b.ID[:]))
 	})
 	return nil
+}
+
+// mayCut reports whether one of the traces seems to extend beyond the range: its spans do, or its root is missing and
+// could lie just before the range.
+func (w timeRange) mayCut(traces []search.Trace) bool {
+	return slices.ContainsFunc(traces, func(t search.Trace) bool {
+		if !t.HasRoot {
+			t.Start -= int64(search.Margin)
+		}
+		return (w.start != 0 && t.Start < w.start) || (w.end != 0 && t.End > w.end)
+	})
 }
 
 // streamCompleteTraces makes the next runs complete each trace before they send it in a partial result. Grafana keeps

@@ -1,9 +1,11 @@
 package frontend
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
+	"math"
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/internal/query"
@@ -45,6 +47,7 @@ type continuation struct {
 	req                   query.Request // as the jobs of old blocks get it
 	recent, boundary, far []Block       // far are the other old blocks in which traces are looked up
 	shares                [][]dedup.IDRange
+	asked                 timeRange // without the margin
 	// apart are the blocks that are left to summaries. These only count spans and test for roots, which gives the right
 	// result in each part of a trace, and the blocks share no span with the other blocks.
 	apart     []Block
@@ -140,7 +143,9 @@ func (l *locator) checkBatches(ctx context.Context, open query.OpenTraces) (quer
 		for _, b := range groups[before] {
 			lists = append(lists, b.IDs)
 		}
-		lookups = append(lookups, lookup{query.MergeIDs(lists...), before.blocks.lacking(c.mayContinue(before.inBlock))})
+		lookups = append(lookups, lookup{
+			ids: query.MergeIDs(lists...), blocks: before.blocks.lacking(c.mayContinue(before.inBlock)),
+		})
 	}
 	found, err := l.locate(ctx, lookups...)
 	if err != nil {
@@ -193,7 +198,7 @@ func (s *session) checkContinued(ctx context.Context, p *jobPlan, response *quer
 	case listed.More:
 		response.AddGaps(gap.New(gap.Limit, "older spans of recent traces, because not all could be looked up"))
 	}
-	found, err := l.locate(ctx, lookup{open.All(), c.far}, lookup{open.Held, c.boundary})
+	found, err := l.locate(ctx, lookup{ids: open.All(), blocks: c.far}, lookup{ids: open.Held, blocks: c.boundary})
 	if err != nil {
 		return err
 	}
@@ -201,7 +206,11 @@ func (s *session) checkContinued(ctx context.Context, p *jobPlan, response *quer
 		return errContinued
 	}
 	inBoundary := found[1].traces()
-	if found, err = l.locate(ctx, lookup{inBoundary, c.recent}); err != nil {
+	// A recent block takes a trace away from the jobs of old blocks only if it has a part within the range.
+	inRange := slices.DeleteFunc(slices.Clone(c.recent), func(b Block) bool {
+		return !b.times().Overlaps(query.Times{Start: c.asked.start, End: cmp.Or(c.asked.end, math.MaxInt64)})
+	})
+	if found, err = l.locate(ctx, lookup{ids: inBoundary, blocks: inRange, within: c.asked}); err != nil {
 		return err
 	}
 	if len(found[0].traces()) < len(inBoundary) {
@@ -218,7 +227,7 @@ func (s *session) runContinued(ctx context.Context, p *jobPlan, m *merger, queri
 		open, m.sum.Open = m.sum.Open.All(), query.OpenTraces{}
 	}
 	l := &locator{s: s, plan: p, queriers: queriers, response: m.sum}
-	found, err := l.locate(ctx, lookup{open, old})
+	found, err := l.locate(ctx, lookup{ids: open, blocks: old})
 	if err != nil {
 		return err
 	}
@@ -258,6 +267,7 @@ func jobForOpenTraces(first *query.Job, open []trace.ID, blocks []string) *query
 type lookup struct {
 	ids    []trace.ID
 	blocks []Block
+	within timeRange // only row groups with spans of this time count
 }
 
 // locations lists traces by block. A block without any has no entry.
@@ -301,6 +311,7 @@ func (l *locator) locate(ctx context.Context, lookups ...lookup) ([]locations, e
 			}
 			job.Tenant, job.Blocks = l.plan.continuation.req.Tenant, blockIDs(x.blocks)
 			job.Search = &search.Request{Query: "{ false }", Tenant: job.Tenant, Limit: 1}
+			job.Search.Start, job.Search.End = x.within.start, x.within.end
 			preferred := querierOfShare(n, len(shares), l.plan.old[0].ID, l.queriers)
 			running++
 			l.s.startJob(

@@ -72,7 +72,7 @@ func TestRandomQueriesOnContinuedTraces(t *testing.T) {
 				req = query.Request{Metrics: &metrics.Request{
 					Query: text, Start: querytest.Epoch + 7e9, End: querytest.Epoch + 3400e9, Step: 60e9,
 				}}
-				if seed%2 == 1 { // the range must hold the whole traces
+				if seed%2 == 1 { // the range and its margin must hold the whole traces
 					req.Metrics.Start, req.Metrics.Step = querytest.Epoch-int64(querytest.UnusualRange), int64(6*time.Hour)
 				}
 			}

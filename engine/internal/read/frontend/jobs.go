@@ -72,6 +72,8 @@ func (s *session) plan(req query.Request, w timeRange, queriers []string, late l
 	if f.cfg.Listing != nil { // before the list, which may then only be newer
 		p.completeAt = f.cfg.Listing.CompleteAt(req.Tenant)
 	}
+	req.Margin = req.NeededMargin(s.ctx)
+	req.WholeTraces = req.WholeTraces || req.Margin > 0
 	listed := p.list(f.blocks, &req, w)
 	blocks := s.selectBlocks(&req, listed, &p)
 	p.blocks, p.blockBytes = len(blocks), sizeOf(blocks)
@@ -79,7 +81,6 @@ func (s *session) plan(req query.Request, w timeRange, queriers []string, late l
 	cached := f.cfg.CachedJobs && req.TraceID == nil && len(blocks) > 0
 	blocksApart := cached || s.onPartial != nil                           // from the job for the replicas
 	severalPlaces := f.cfg.Replicated || blocksApart || len(queriers) > 1 // may evaluate copies of a span
-	req.WholeTraces = req.WholeTraces || s.needsWholeTraces(&req)
 	if severalPlaces && req.Search != nil { // invariant 6
 		req.Search = new(*req.Search)
 		req.Search.SpanKeys = true
@@ -109,6 +110,7 @@ func (s *session) plan(req query.Request, w timeRange, queriers []string, late l
 	n := s.jobCount(&req, len(blocks), len(queriers))
 	if severalPlaces && req.WholeTraces && len(blocks) > 0 { // invariant 5
 		p.continuation = newContinuation(req, recent, blocks, summaries, scanned, n)
+		p.continuation.asked = w
 		first.Open = p.continuation.check(f, p.window, late.continued)
 	}
 	switch { // each case gives every block one reader (2)
@@ -144,9 +146,7 @@ func (s *session) plan(req query.Request, w timeRange, queriers []string, late l
 
 // list returns the blocks with spans that a request may need, newest first.
 func (p *jobPlan) list(all Blocks, req *query.Request, w timeRange) []Block {
-	if req.Search != nil {
-		w.start, w.end = req.Search.Order.Widen(w.start, w.end)
-	}
+	w.start, w.end = dedup.Widen(w.start, w.end, req.Margin)
 	p.window = w
 	blocks, missing := all.Overlapping(req.Tenant, w.start, w.end)
 	for _, text := range missing {
@@ -167,18 +167,6 @@ func (s *session) selectBlocks(req *query.Request, blocks []Block, p *jobPlan) [
 			gap.New(gap.Limit, "%d older blocks (read.max_blocks_per_tag_values_query)", skipped))
 	}
 	return blocks
-}
-
-func (s *session) needsWholeTraces(req *query.Request) bool {
-	switch {
-	case req.Metrics != nil:
-		return query.NeedsWholeTraces(req.Metrics.Query)
-	case req.Tags != nil:
-		return req.Tags.NeedsWholeTraces(s.ctx)
-	case req.TagValues != nil:
-		return req.TagValues.NeedsWholeTraces(s.ctx)
-	}
-	return req.Search != nil && query.NeedsWholeTraces(req.Search.Query)
 }
 
 // takeRecent names the recent and the boundary blocks in a request. Boundary blocks are among the old ones, because

@@ -28,8 +28,11 @@ func (s *session) runNewestFirst(req query.Request, w timeRange) (*result, error
 	found := s.searchNewest(req, w)
 	if found == nil {
 		var err error
-		if found, err = s.runTenant(req, w); err != nil || found.jobs == 1 && !s.f.cfg.Replicated {
-			return found, err
+		if found, err = s.runTenant(req, w); err != nil {
+			return nil, err
+		}
+		if found.jobs == 1 && !s.f.cfg.Replicated && !w.mayCut(found.Search.Traces) {
+			return found, nil
 		}
 	}
 	return found, s.completeTraces(req, w, found)

@@ -121,7 +121,9 @@ func TestQueriesCountAgainstTheSLOAsInTempo(t *testing.T) {
 func TestQueryLogHasTemposFields(t *testing.T) {
 	for _, headers := range [][]string{nil, {"X-Grafana-User", "X-Absent"}} {
 		var log bytes.Buffer
-		f := frontendOf(respond(&query.Response{Search: searchResult()}, nil), Config{LogHeaders: headers})
+		found := searchResult()
+		found.Traces = nil // completing them would read more
+		f := frontendOf(respond(&query.Response{Search: found}, nil), Config{LogHeaders: headers})
 		f.log = slog.New(slog.NewTextHandler(&log, nil))
 		call(routesOf(f), "GET", searchPath(`{.a=1}`), "X-Grafana-User", "ann")
 		for _, field := range []string{`msg="search response" tenant=single-tenant`, `query="{.a=1}" range_seconds=60`,

@@ -165,7 +165,7 @@ func TestRandomQueriesOnSplitTraces(t *testing.T) {
 				spans := "{ " + querytest.RandomFilter(r, 1) + " }"
 				at.checkValues(t, spans, []string{".a", "span.rare", "name", "event.a", "resource.region"}[r.Intn(5)])
 				req := hourOf(spans + " | compare({ " + querytest.RandomFilter(r, 0) + " }, 3)")
-				if seed%2 == 1 { // a query skips the row groups outside its range, even if they have the root of a trace
+				if seed%2 == 1 { // the range and its margin must hold the whole traces
 					req.Start, req.Step = querytest.Epoch-int64(querytest.UnusualRange), int64(querytest.UnusualRange)/4
 				}
 				if _, err := traceql.Parse(req.Query); err == nil {

@@ -321,6 +321,7 @@ type QueryRequest struct {
 	Ticket         uint64                `protobuf:"fixed64,30,opt,name=ticket,proto3" json:"ticket,omitempty"`                          // a random number that the requests of one query to several replicas share; 0 for none
 	ShareIndex     uint32                `protobuf:"varint,42,opt,name=share_index,json=shareIndex,proto3" json:"share_index,omitempty"` // query.Request.TraceShare
 	ShareOf        uint32                `protobuf:"varint,43,opt,name=share_of,json=shareOf,proto3" json:"share_of,omitempty"`
+	Margin         int64                 `protobuf:"varint,44,opt,name=margin,proto3" json:"margin,omitempty"` // query.Request.Margin, in nanoseconds
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -571,6 +572,13 @@ func (x *QueryRequest) GetShareIndex() uint32 {
 func (x *QueryRequest) GetShareOf() uint32 {
 	if x != nil {
 		return x.ShareOf
+	}
+	return 0
+}
+
+func (x *QueryRequest) GetMargin() int64 {
+	if x != nil {
+		return x.Margin
 	}
 	return 0
 }
@@ -3448,7 +3456,7 @@ const file_peer_proto_rawDesc = "" +
 	"\breceives\x18\x05 \x01(\bR\breceives\x12\x16\n" +
 	"\x06copies\x18\x06 \x01(\rR\x06copies\x12\x1b\n" +
 	"\tneeds_all\x18\a \x01(\bR\bneedsAll\"\x0e\n" +
-	"\fPushResponse\"\xcb\t\n" +
+	"\fPushResponse\"\xe3\t\n" +
 	"\fQueryRequest\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12)\n" +
 	"\x04role\x18\x02 \x01(\x0e2\x15.ringctl.peer.v1.RoleR\x04role\x12\x16\n" +
@@ -3483,7 +3491,8 @@ const file_peer_proto_rawDesc = "" +
 	"\x06ticket\x18\x1e \x01(\x06R\x06ticket\x12\x1f\n" +
 	"\vshare_index\x18* \x01(\rR\n" +
 	"shareIndex\x12\x19\n" +
-	"\bshare_of\x18+ \x01(\rR\ashareOf\x1aU\n" +
+	"\bshare_of\x18+ \x01(\rR\ashareOf\x12\x16\n" +
+	"\x06margin\x18, \x01(\x03R\x06margin\x1aU\n" +
 	"\vInputsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x120\n" +
 	"\x05value\x18\x02 \x01(\v2\x1a.ringctl.peer.v1.BlockListR\x05value:\x028\x01B\a\n" +

@@ -1,6 +1,11 @@
 package planner
 
-import "github.com/ringctl/ringctl/internal/spans/traceql"
+import (
+	"time"
+
+	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/internal/spans/traceql"
+)
 
 // Traces Drilldown selects root spans with nestedSetParent < 0. A root of a whole trace is also a root in its own part.
 // The reverse fails only for a server span that shares its id with a client span in another part.
@@ -21,6 +26,20 @@ type TraceUse struct {
 	RootNames bool // the name or the service of the first root
 	Times     bool // the duration of the trace
 	Joined    bool // anything else
+}
+
+// TraceMargin is the time around the range of a request in which it reads further spans of its traces.
+const TraceMargin = 30 * time.Minute
+
+// Margin returns how far outside the range of a request a span may lie that the use needs.
+func (u TraceUse) Margin() time.Duration {
+	switch u {
+	case TraceUse{}:
+		return 0
+	case TraceUse{RootTest: true}:
+		return time.Duration(columnar.PairWindow)
+	}
+	return TraceMargin
 }
 
 // AddField adds the needs of an expression.
