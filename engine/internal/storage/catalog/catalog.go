@@ -95,9 +95,9 @@ type Catalog struct {
 	mu      slowlock.Mutex // held during a poll
 	scanner *Scanner
 	tenants map[string]*tenantState
-	listed  time.Time     // last listing of all objects
-	took    time.Duration // duration of that listing
-	polled  time.Time     // last listing of the indexes
+	listed  time.Time // last listing of all objects
+	cost    ListCost
+	polled  time.Time // last listing of the indexes
 	damaged map[block.ID]bool
 
 	renewals map[objectVersion]*renewal

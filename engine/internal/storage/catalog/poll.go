@@ -165,7 +165,7 @@ const announcedPageInterval = 30 * time.Second
 
 // listInterval returns the time between two listings of all objects.
 func (c *Catalog) listInterval() time.Duration {
-	interval := max(c.cfg.ListEvery, listShare*c.took)
+	interval := max(c.cfg.ListEvery, listShare*c.cost.Usual())
 	if c.cfg.Announced {
 		interval = max(interval, time.Duration(c.scanner.Pages()-1)*announcedPageInterval)
 	}
@@ -207,7 +207,8 @@ func (c *Catalog) listAll(ctx context.Context, stale []string) error {
 		return err
 	}
 	err = c.useListing(held, stale, now)
-	c.listed, c.took = now, time.Since(began)
+	c.listed = now
+	c.cost.Note(time.Since(began))
 	return err
 }
 

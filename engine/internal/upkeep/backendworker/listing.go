@@ -27,7 +27,7 @@ func (w *Worker) list(ctx context.Context) (map[string]*catalog.TenantBlocks, er
 	if w.announcements.IsIdle(now) && len(w.scanner.Indexes()) > 0 {
 		interval = max(interval, w.cfg.Stale/2)
 	}
-	due := now.Sub(w.listed).Abs() >= max(min(interval, maxListInterval), listShare*w.took)
+	due := now.Sub(w.listed).Abs() >= max(min(interval, maxListInterval), listShare*w.cost.Usual())
 	if due || w.announcements.Bypassed(now) && now.Sub(w.searched) >= w.cfg.Stale/2 {
 		if _, err := w.search(ctx, now); err != nil {
 			return nil, err
@@ -39,10 +39,11 @@ func (w *Worker) list(ctx context.Context) (map[string]*catalog.TenantBlocks, er
 // search lists all blocks, or the recent ones while a complete listing would take too much time.
 func (w *Worker) search(ctx context.Context, now time.Time) (held map[string]*catalog.TenantBlocks, err error) {
 	began := time.Now()
-	if w.took > time.Second && now.Sub(w.listed) < listShare*w.took {
+	if took := w.cost.Usual(); took > time.Second && now.Sub(w.listed) < listShare*took {
 		held, err = w.scanner.ScanRecent(ctx, now)
 	} else if held, err = w.scanner.Scan(ctx, ""); err == nil {
-		w.listed, w.took = now, time.Since(began)
+		w.listed = now
+		w.cost.Note(time.Since(began))
 	}
 	if err == nil {
 		w.searched = now

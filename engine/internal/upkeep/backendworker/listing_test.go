@@ -62,7 +62,8 @@ func (l *listers) pass(d time.Duration) {
 	for range d / (10 * time.Second) {
 		l.now = l.now.Add(10 * time.Second)
 		err := l.worker.Maintain(l.t.Context())
-		if l.worker.took = 0; err == nil && l.now.Second()%30 == 0 { // took is on the real clock
+		l.worker.cost = catalog.ListCost{} // it is on the real clock
+		if err == nil && l.now.Second()%30 == 0 {
 			err = l.reader.Refresh(l.t.Context())
 		}
 		if err != nil {

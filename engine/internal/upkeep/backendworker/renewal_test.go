@@ -101,7 +101,7 @@ func (s *idleTenants) pass(d time.Duration) {
 		s.now = s.now.Add(poll)
 		if s.worker != nil {
 			s.must(s.worker.Maintain(s.t.Context()))
-			s.worker.took = 0 // it is on the real clock
+			s.worker.cost = catalog.ListCost{} // it is on the real clock
 		}
 		s.polling = true
 		s.must(errors.Join(s.reader.Refresh(s.t.Context()), s.reader.Current("t7")))

@@ -116,9 +116,9 @@ type Worker struct {
 
 	scanMu        slowlock.Mutex
 	scanner       *catalog.Scanner
-	listed        time.Time     // start of the last listing of all blocks
-	took          time.Duration // duration of that listing
-	searched      time.Time     // start of the last listing of all or of the recent blocks
+	listed        time.Time // start of the last listing of all blocks
+	cost          catalog.ListCost
+	searched      time.Time // start of the last listing of all or of the recent blocks
 	announcements *catalog.Announcements
 
 	// dirty holds the blocks that are known to have deleted traces, by tenant. It belongs to ApplyMarks.
