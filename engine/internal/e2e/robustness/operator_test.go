@@ -134,13 +134,16 @@ func (w *world) drainNode(n *node) bool {
 		return true
 	}
 	// A drain that stays unfinished would take an ingester from the writes.
-	undone := w.apply(time.Minute, true, func(ctx context.Context) (*client.Plan, error) {
-		return w.ringctl.PlanInstanceDrain(ctx, client.InstanceDrainRequest{ID: n.id, Undo: true})
-	})
-	if !undone {
+	if !w.undoDrain(n) {
 		w.restartNode(n)
 	}
 	return false
+}
+
+func (w *world) undoDrain(n *node) bool {
+	return w.apply(time.Minute, true, func(ctx context.Context) (*client.Plan, error) {
+		return w.ringctl.PlanInstanceDrain(ctx, client.InstanceDrainRequest{ID: n.id, Undo: true})
+	})
 }
 
 // removeSafely takes away nodes that ringctl has called unnecessary, with their disks.
@@ -170,7 +173,8 @@ func (w *world) setFactor(s step) {
 	if w.layout.shape == shapePartitions || factor == w.factor || len(ingesters) < 3 {
 		return
 	}
-	if w.lowestFactor() == 1 && !w.drainNode(ingesters[0]) {
+	drains := w.lowestFactor() == 1
+	if drains && !w.drainNode(ingesters[0]) {
 		return
 	}
 	w.factor, w.fewestCopies = factor, min(w.fewestCopies, factor)
@@ -181,6 +185,9 @@ func (w *world) setFactor(s step) {
 		}
 		if n.condition == running {
 			w.restartNode(n)
+		}
+		if i == 0 && drains && !w.layout.unregister { // its entry has kept the drain
+			w.undoDrain(n)
 		}
 	}
 	w.counts["changes of the factor"]++

@@ -2,6 +2,7 @@ package robustness
 
 import (
 	"fmt"
+	"slices"
 	"time"
 )
 
@@ -48,6 +49,10 @@ func (w *world) roll(s step) {
 		}
 		if !isReady {
 			w.note("  the rollout is held up: %s", next.whyNotReady())
+			if old.condition == retired && !slices.Contains(dead, old) { // nothing shows that the others have copied its spans
+				w.loseDisk(old)
+				w.reassess()
+			}
 			break
 		}
 		w.counts["successors"]++
