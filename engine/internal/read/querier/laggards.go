@@ -14,7 +14,7 @@ import (
 
 // A replica lags in a query if it takes longer than lagFrom, and lagFactor times as long as is usual among the replicas
 // of that query. After two such queries in a row it is known to be slow. Counts then go to the other owners of its
-// tokens, and searches do not wait for it if the others have all spans. After slowFor, one query waits for it again.
+// tokens. After slowFor, one query waits for it again.
 const (
 	lagFrom   = 250 * time.Millisecond
 	lagFactor = 4
@@ -94,18 +94,4 @@ func (q *Querier) plan(req *query.Request, excluded Excluded) Plan {
 		}
 	}
 	return q.planner.Plan(req, excluded)
-}
-
-// waitsOnlyForSlow reports whether all pending replicas of a request to all replicas are known to be slow, or
-// seem to hang.
-func (r *round) waitsOnlyForSlow(pending map[int]ReplicaKey) bool {
-	if r.q.CountOnce() || len(pending) == 0 {
-		return false
-	}
-	for _, key := range pending {
-		if !r.slow[key].Failed && !r.suspects[key] {
-			return false
-		}
-	}
-	return true
 }

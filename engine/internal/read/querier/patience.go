@@ -15,6 +15,9 @@ import (
 // and only wastes its work in the second. So it is left out only if others have its spans, only if it takes much
 // longer than those that have answered, and only once in a job.
 
+// spareAfter replaces querier.ask_timeout for a search or lookup. It loses no work by doing without a replica.
+const spareAfter = 100 * time.Millisecond
+
 var (
 	errOverdue = status.Error(codes.Unavailable, "no result within querier.ask_timeout")
 	errSuspect = status.Error(codes.Unavailable, "it has not responded to a probe")
@@ -49,7 +52,10 @@ func (c *calls) watch(ctx context.Context, call int) context.Context {
 
 // await returns when all calls have ended. It cancels those that are not worth waiting for.
 func (r *round) await(ctx context.Context, c *calls) {
-	began, timeout := time.Now(), r.querier.cfg.ReplicaTimeout
+	began, timeout, lags := time.Now(), r.querier.cfg.ReplicaTimeout, errOverdue
+	if !r.q.CountOnce() {
+		timeout, lags = min(timeout, spareAfter), errSlow
+	}
 	limit, why := r.querier.cfg.longestCall(ctx)
 	overdue, tooLate := time.NewTimer(timeout), time.NewTimer(limit)
 	defer overdue.Stop()
@@ -74,17 +80,17 @@ func (r *round) await(ctx context.Context, c *calls) {
 			if key, pending := c.pending[s.call]; pending {
 				r.suspects[key] = s.suspect
 			}
+			if !r.q.CountOnce() {
+				timeout = 0 // a replica that hangs would cost spareAfter in every round
+			}
 		case <-replace.C:
 			r.replaceSuspects(c)
 		case <-overdue.C:
 			if r.canSpare(c.pending) {
-				c.cancelAll(errOverdue)
+				c.cancelAll(lags)
 			}
 		case <-tooLate.C:
 			c.cancelAll(why)
-		}
-		if ctx.Err() == nil && r.waitsOnlyForSlow(c.pending) && r.canSpare(c.pending) {
-			c.cancelAll(errSlow)
 		}
 	}
 }

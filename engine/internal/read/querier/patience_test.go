@@ -26,6 +26,9 @@ const frozen = time.Nanosecond
 // stalled is added to the time of a replica that is late with one probe.
 const stalled = 2 * time.Nanosecond
 
+// longFrozen is added to the time of a replica that has not answered the probe of an earlier call.
+const longFrozen = 3 * time.Nanosecond
+
 // slow delays the responses of a cluster by address.
 type slow struct {
 	*cluster
@@ -36,6 +39,9 @@ func (s slow) Query(ctx context.Context, addr string, role peer.Role, q *query.R
 	if notify, mark := peer.SuspicionOf(ctx), s.takes[addr]%time.Second; notify != nil {
 		if mark == frozen || mark == stalled {
 			defer time.AfterFunc(200*time.Millisecond, func() { notify(true) }).Stop()
+		}
+		if mark == longFrozen {
+			notify(true)
 		}
 		if mark == stalled {
 			defer time.AfterFunc(300*time.Millisecond, func() { notify(false) }).Stop()
@@ -140,11 +146,14 @@ func TestSlowReplicas(t *testing.T) {
 		"the only owner may be frozen for a while": {
 			countRequest(), owners(abc[:1]), takes{"a": s + frozen}, outcome{after: s + frozen},
 		},
-		"a search does without a frozen one": {searchRequest(), anyTwo, takes{"c": stuck + frozen}, outcome{after: s / 5}},
-		"a search needs one of two frozen ones": {
-			searchRequest(), anyTwo, takes{"b": s + frozen, "c": stuck + frozen}, outcome{after: s + frozen},
+		"a search does without a frozen one": {searchRequest(), anyTwo, takes{"c": stuck + frozen}, outcome{after: spareAfter}},
+		"a search waits less for the others if one is known to hang": {
+			searchRequest(), anyTwo, takes{"a": s / 100, "b": s / 100, "c": stuck + longFrozen}, outcome{after: s / 50},
 		},
-		"a search does without one of three": {searchRequest(), anyTwo, takes{"c": stuck}, outcome{after: 10 * s}},
+		"a search needs one of two frozen ones": {
+			searchRequest(), anyTwo, takes{"b": s + frozen, "c": stuck + frozen}, outcome{after: 2 * (s + frozen)},
+		},
+		"a search does without one of three": {searchRequest(), anyTwo, takes{"c": stuck}, outcome{after: spareAfter}},
 		"a search waits for two of three": {
 			searchRequest(), anyTwo, takes{"a": 15 * s, "b": 20 * s, "c": stuck}, outcome{after: 40 * s},
 		},

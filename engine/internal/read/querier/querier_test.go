@@ -150,7 +150,7 @@ func TestCopiesInBlocksCountOnce(t *testing.T) {
 	for name, c := range map[string]*cluster{"replicas first": {open: later}, "blocks first": {reply: later}} {
 		synctest.Test(t, func(t *testing.T) {
 			c.sources = map[string]columnar.Source{"b1": spans(t, 3), "k1": spans(t, 5), "k2": spans(t, 4)}
-			c.plan = always(Plan{Replicas: []Replica{replicaOf("k1"), replicaOf("k2")}})
+			c.plan = always(withCopies(1, "k1", "k2"))
 			a, err := c.querier().RunJob(t.Context(), &query.Job{Request: searchRequest(), Recent: true, Blocks: []string{"b1"}})
 			if err != nil || matched(t, a) != 5 {
 				t.Errorf("%s: %v %+v", name, err, a)

@@ -49,11 +49,11 @@ var changePauses = backoff.Policy{First: 100 * time.Millisecond, Max: 800 * time
 // once. Or no plan can succeed while the ring changes, and the request waits for that change.
 func (q *Querier) queryReplicas(ctx context.Context, plan Plan, g *merger) (last *Plan) {
 	excluded, pauses, began := Excluded{}, 0, time.Now()
-	slow, doubt := q.laggards.slow(began), plan.doubt
+	watches, doubt := true, plan.doubt
 	changeWait := min(maxChangeWait, cmp.Or(q.cfg.MaxWait, maxChangeWait))
 	for ; ; last = &plan {
 		mayAbandon := time.Since(began) < changeWait/2
-		r := q.round(ctx, plan, excluded, slow, g.q, mayAbandon)
+		r := q.round(ctx, plan, excluded, watches, g.q, mayAbandon)
 		q.declines.note(g.q.Tenant, r.excluded, time.Now())
 		gaps := slices.Concat(plan.Missing, r.verdict.gaps())
 		if len(gaps) == 0 && doubt != nil {
@@ -62,7 +62,7 @@ func (q *Querier) queryReplicas(ctx context.Context, plan Plan, g *merger) (last
 		goesOn, waited := r.refused == nil && ctx.Err() == nil, time.Since(began)
 		awaitsView := r.otherView && (mayAbandon || (waited < changeWait && !r.endedByDecline))
 		if goesOn && !awaitsView && g.q.CountOnce() && r.updateExclusions(excluded, len(gaps) > 0) {
-			plan, slow = q.plan(g.q, excluded), r.slow
+			plan, watches = q.plan(g.q, excluded), r.watches
 			continue
 		}
 		awaitsReplicas := (waited < changeWait && plan.Settling && len(gaps) > 0) ||
@@ -85,10 +85,10 @@ func (q *Querier) queryReplicas(ctx context.Context, plan Plan, g *merger) (last
 // updateExclusions applies what a round of a count has shown, and reports whether another plan may do better. If the
 // result has gaps without the suspects, the count waits for them after all.
 func (r *round) updateExclusions(excluded Excluded, hasGaps bool) bool {
-	if r.endedByDecline || r.slow == nil || !hasGaps || !hasCause(excluded, errSuspect) {
+	if r.endedByDecline || !r.watches || !hasGaps || !hasCause(excluded, errSuspect) {
 		return excluded.add(r.excluded) || r.endedByDecline
 	}
-	r.slow = nil
+	r.watches = false
 	maps.DeleteFunc(excluded, func(_ ReplicaKey, x Exclusion) bool { return errors.Is(x.Err, errSuspect) })
 	return true
 }
@@ -131,18 +131,17 @@ type round struct {
 	otherView  bool                // a replica knows another ring
 	mayAbandon bool                // end the round as soon as otherView is set, because another round will follow
 	refused    error               // the request is wrong or over a limit
-	slow       Excluded            // need not be waited for; nil if the round waits for all, also for suspects
+	watches    bool                // it need not wait for suspects
 	suspects   map[ReplicaKey]bool // seem to hang, see [peer.OnSuspicion]
 	// endedByDecline says that the other calls were cancelled, so the round has no results.
 	endedByDecline bool
 }
 
 func (q *Querier) round(
-	ctx context.Context, plan Plan, earlier, slow Excluded, req *query.Request, mayAbandon bool,
+	ctx context.Context, plan Plan, earlier Excluded, watches bool, req *query.Request, mayAbandon bool,
 ) *round {
 	r := &round{merger: merger{ctx: ctx, q: req}, querier: q, plan: plan, earlier: earlier, excluded: Excluded{}}
-	r.slow, r.suspects = slow, map[ReplicaKey]bool{}
-	r.mayAbandon = mayAbandon
+	r.watches, r.suspects, r.mayAbandon = watches, map[ReplicaKey]bool{}, mayAbandon
 	ctx = peer.WithTicket(ctx, rand.Uint64())
 	responses := r.queryAll(ctx, plan.Replicas, func(int) bool { return true })
 	if r.endedByDecline {
@@ -180,7 +179,7 @@ func (r *round) queryAll(ctx context.Context, replicas []Replica, selected func(
 		to.MayDecline = to.MayDecline || (r.mayAbandon && !r.q.CountOnce())
 		call, stop := context.WithCancelCause(ctx)
 		c.pending[i], c.cancels[i] = to.key(), stop
-		if r.slow != nil {
+		if r.watches {
 			call = c.watch(call, i)
 		}
 		go func(ctx context.Context) {
