@@ -259,6 +259,9 @@ func (r *Reconciler) judgeWith(ctx context.Context, f *confirmation, conns []*co
 			if !f.needsAll && decide(r, judge) == nil {
 				return nil
 			}
+			if f.mayDecline && r.cfg.Now().Sub(since) > longCopy && r.repairs.lastCopy().After(since) {
+				return errCopying // as after a hang, when it has missed some spans of every other replica
+			}
 		}
 	}
 	return decide(r, judge)

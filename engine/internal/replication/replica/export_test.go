@@ -35,6 +35,11 @@ func (r *Reconciler) Confirm(ctx context.Context, tenantID string, tokens []ring
 	return r.confirmFor(ctx, tenantID, tokens, false)
 }
 
+// ConfirmOrDecline confirms all tokens of a tenant, and may decline them.
+func (r *Reconciler) ConfirmOrDecline(ctx context.Context, tenantID string) error {
+	return r.confirmFor(ctx, tenantID, nil, true)
+}
+
 func (r *Reconciler) confirmFor(ctx context.Context, tenantID string, tokens []ring.TokenRange, mayDecline bool) error {
 	return r.confirmPatiently(ctx, &confirmation{tenant: tenantID, wanted: requested(tokens), mayDecline: mayDecline})
 }

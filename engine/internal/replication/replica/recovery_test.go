@@ -1,11 +1,13 @@
 package replica_test
 
 import (
+	"errors"
 	"fmt"
 	"testing"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
+	"github.com/ringctl/ringctl/engine/internal/support/gap"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
@@ -133,5 +135,21 @@ func TestReplicasThatDoNotRespondDoNotBlockAStart(t *testing.T) {
 		if err := r.CaughtUp(); err != nil {
 			f.t.Errorf("after two seconds: got %v, want it to be ready", err)
 		}
+	})
+}
+
+// Each other replica has too few of the missed spans for a large copy, but together they take long.
+func TestAReplicaThatHasMissedManyPushesDeclines(t *testing.T) {
+	withFleet(t, 12, func(f *fleet) {
+		m := f.members["n0"]
+		m.store.setScanTime(time.Millisecond / copyFactor)
+		f.push(8000, "0")
+		began := time.Now()
+		err := m.process.Load().ConfirmOrDecline(f.t.Context(), simTenant)
+		if why, _ := errors.AsType[gap.Gap](err); why.Code != gap.Copying || time.Since(began) > time.Second/2 {
+			f.t.Errorf("got %v after %s, want a decline within half a second", err, time.Since(began))
+		}
+		time.Sleep(time.Minute)
+		f.wantNoneMissing("a minute after the decline")
 	})
 }
