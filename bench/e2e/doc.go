@@ -32,6 +32,10 @@
 // With -hours, three replicas store a load of that many hours, and new processes draw charts of it with and without
 // summaries. The run fails unless both agree, and each step counts the spans that were sent.
 //
+// With -interfaces, the receivers, the APIs, the web UI, ringctl, backups and restores are timed through a proxy that
+// adds a round trip of 1 or 150 ms. One tempod has -spans, and another a hundredth of them. The run fails unless each
+// operation succeeds with the expected results. ringctl must be in the folder of tempod, and its dashboard needs tmux.
+//
 // With -kafka, spans take the Kafka write path through a broker, whose CPU time does not count. With -split, each
 // component runs in a process of its own.
 //

@@ -48,6 +48,8 @@ type config struct {
 	env       []string // added to the environment of tempod
 	busy      busyConfig
 	growth    growthConfig
+
+	interfaces interfacesConfig
 }
 
 func main() {
@@ -81,6 +83,9 @@ func main() {
 		"measure only the bytes of these `CLUSTERS` with and without compression; they are written as for -growth")
 	flag.IntVar(&c.overload, "overload", 0, "with -restart, end with a minute of `N` spans a second")
 	flag.BoolVar(&c.merges, "merges", false, "measure only how long one and two workers take to merge -spans of one hour")
+	flag.StringVar(&c.interfaces.rows, "interfaces", "",
+		"measure only the interfaces whose names match `REGEXP`, such as . for all, at round trips of 1 and 150 ms")
+	c.interfaces.roundTrips = []time.Duration{time.Millisecond, 150 * time.Millisecond}
 	c.busy.register(flag.CommandLine)
 	c.growth.register(flag.CommandLine)
 	flag.Parse()
@@ -123,6 +128,9 @@ func run(ctx context.Context, c config, out, progress io.Writer) (err error) {
 	}
 	if c.traffic != "" {
 		return measureTraffic(ctx, c, out)
+	}
+	if c.interfaces.rows != "" {
+		return measureInterfaces(ctx, c, out, progress)
 	}
 	if c.merges {
 		return measureMerges(ctx, c, out)
