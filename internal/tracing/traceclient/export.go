@@ -7,17 +7,19 @@ import (
 	"io"
 	"net/http"
 	"slices"
+	"sync"
 	"unicode"
 	"unicode/utf16"
 	"unicode/utf8"
-
-	"golang.org/x/sync/errgroup"
 
 	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 const (
-	parallelLookups = 8
+	// parallelLookups hides the round trips of an export. Tempo divides a lookup into 50 jobs, and queues 2,000 jobs of
+	// a tenant. fewLookups saves memory, unless the traces so far have had at most smallTrace bytes.
+	parallelLookups, fewLookups = 32, 8
+	smallTrace                  = 4 << 20
 	// maxProblems bounds the problems that a transfer describes.
 	maxProblems = 20
 )
@@ -63,7 +65,8 @@ type Exporter struct {
 	// Done counts what was written, also after an error.
 	Done Transfer
 
-	seen map[trace.ID]bool
+	seen    map[trace.ID]bool
+	largest int // bytes of a trace
 }
 
 // Cover exports the traces of all slices, like [Exporter.Query]. It calls begin before each slice.
@@ -158,27 +161,41 @@ func (e *Exporter) IDs(ctx context.Context, ids []trace.ID) error {
 		e.seen[id] = true
 		return repeated
 	})
-	for chunk := range slices.Chunk(ids, parallelLookups) {
-		found := make([]Lookup, len(chunk))
-		g, ctx := errgroup.WithContext(ctx)
-		for i, id := range chunk {
-			g.Go(func() error {
-				return retry(ctx, nil, func() (err error) {
-					found[i], err = e.Client.Lookup(ctx, id)
+	var running sync.WaitGroup
+	defer running.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	var ahead []chan error // of the lookups from the current one on
+	found := make([]Lookup, len(ids))
+	for i, id := range ids {
+		for next := i + len(ahead); next < min(len(ids), i+e.window()); next++ {
+			done := make(chan error, 1)
+			ahead = append(ahead, done)
+			running.Go(func() {
+				done <- retry(ctx, nil, func() (err error) {
+					found[next], err = e.Client.Lookup(ctx, ids[next])
 					return err
 				})
 			})
 		}
-		if err := g.Wait(); err != nil {
+		if err := <-ahead[0]; err != nil {
 			return err
 		}
-		for i, id := range chunk {
-			if err := e.write(id, found[i]); err != nil {
-				return err
-			}
+		if err := e.write(id, found[i]); err != nil {
+			return err
 		}
+		e.largest = max(e.largest, len(found[i].OTLP))
+		ahead, found[i] = ahead[1:], Lookup{}
 	}
 	return nil
+}
+
+// window returns the number of traces that may be requested and not yet written.
+func (e *Exporter) window() int {
+	if e.largest == 0 || e.largest > smallTrace {
+		return fewLookups
+	}
+	return parallelLookups
 }
 
 func (e *Exporter) write(id trace.ID, found Lookup) error {

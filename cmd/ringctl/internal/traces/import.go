@@ -110,6 +110,8 @@ func (o *tracesImportOptions) send(ctx context.Context, receiver *traceclient.Cl
 	}
 	if err == nil {
 		err = im.Flush(ctx)
+	} else {
+		_ = im.Wait(ctx) // the first error is reported
 	}
 	if progress.clear(); err != nil && receiver != nil && im.Done.Spans > 0 {
 		o.Out.Message("%s before the import stopped", progress.describe(im.Done))
