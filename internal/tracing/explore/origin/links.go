@@ -25,7 +25,7 @@ func (s *sampler) followLinks(ctx context.Context) error {
 	traces := make([]*Trace, min(len(unread), linkedTraces))
 	inTime, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	err := inParallel(ctx, len(traces), func(ctx context.Context, i int) error {
+	err := inParallel(ctx, parallelLookups, len(traces), func(ctx context.Context, i int) error {
 		if inTime.Err() == nil {
 			traces[i] = s.source.Linked(ctx, unread[(i+1)*len(unread)/len(traces)-1])
 		}

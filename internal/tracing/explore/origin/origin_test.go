@@ -215,7 +215,7 @@ func TestBurstInALongRangeFillsTheSample(t *testing.T) {
 type slowSource struct{ memory }
 
 func (s slowSource) Trace(ctx context.Context, id string) (*Trace, error) {
-	<-time.After(10 * time.Second)
+	<-time.After(30 * time.Second)
 	return s.memory.Trace(ctx, id)
 }
 

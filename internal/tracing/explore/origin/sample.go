@@ -24,8 +24,9 @@ const (
 	// spansPerTrace bounds the average size of the traces of a slice: of larger ones, fewer are read.
 	spansPerTrace = 500
 	// exportDelay is twice the time for which OpenTelemetry's SDKs collect spans before they send them.
-	exportDelay   = 10 * time.Second
-	parallelReads = 12
+	exportDelay = 10 * time.Second
+	// A lookup costs a server little, so the hundreds of a sample mostly wait for their round trips.
+	parallelSearches, parallelLookups = 12, 32
 	// patience is the time after which a sample stays smaller than planned.
 	patience = 2 * time.Minute
 )
@@ -100,7 +101,7 @@ func (s *sampler) investigate(ctx context.Context, suspects []*suspect, complete
 
 func (s *sampler) read(ctx context.Context, draws []draw) (complete bool, _ error) {
 	matches, more := make([][]Match, len(draws)), make([]bool, len(draws))
-	err := inParallel(ctx, len(draws), func(ctx context.Context, i int) (err error) {
+	err := inParallel(ctx, parallelSearches, len(draws), func(ctx context.Context, i int) (err error) {
 		matches[i], more[i], err = s.source.Search(ctx, draws[i].scope, draws[i].window)
 		return err
 	})
@@ -123,7 +124,7 @@ func (s *sampler) read(ctx context.Context, draws []draw) (complete bool, _ erro
 	inTime, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	traces := make([]*Trace, len(unread))
-	err = inParallel(ctx, len(unread), func(ctx context.Context, i int) (err error) {
+	err = inParallel(ctx, parallelLookups, len(unread), func(ctx context.Context, i int) (err error) {
 		if inTime.Err() != nil {
 			s.skipped.Add(1)
 			return nil
@@ -186,9 +187,9 @@ func distinct(traces []*Trace) []*Trace {
 	return slices.Compact(traces)
 }
 
-func inParallel(ctx context.Context, n int, run func(context.Context, int) error) error {
+func inParallel(ctx context.Context, limit, n int, run func(context.Context, int) error) error {
 	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(parallelReads)
+	group.SetLimit(limit)
 	for i := range n {
 		group.Go(func() error {
 			if ctx.Err() != nil {
