@@ -5,11 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"strings"
 	"sync/atomic"
 
 	"golang.org/x/sync/errgroup"
+	"golang.org/x/sync/semaphore"
 
 	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
@@ -17,7 +19,10 @@ import (
 )
 
 const (
-	concurrentBlocks = 4
+	// Large blocks wait for throughput, and each needs temporary space. Blocks of less than smallBlock bytes wait for
+	// their round trips, a dozen each in a backup, so more of them are copied at once.
+	concurrentBlocks, concurrentSmallBlocks = 4, 16
+	smallBlock                              = 4 << 20
 	// maxPasses ends a run that is so slow that each pass loses a block to a merge.
 	maxPasses = 50
 )
@@ -45,7 +50,7 @@ func (r *run) copyBlocks(ctx context.Context) error {
 			return err
 		}
 		whole, current, again := allBlocks(held), map[blockKey]bool{}, listed.lost.Swap(false) || pass == 0
-		var todo []blockKey
+		todo := map[blockKey]int64{} // with their bytes
 		for t, h := range held {
 			for _, m := range h.Visible() {
 				k := blockKey{t, m.ID}
@@ -55,14 +60,14 @@ func (r *run) copyBlocks(ctx context.Context) error {
 					again = again || !suspects[k]
 					suspects[k] = true
 				case isPending(k):
-					todo = append(todo, k)
+					todo[k] = m.Bytes()
 				}
 			}
 		}
 		if err := r.copyAll(ctx, todo); err != nil {
 			return err
 		}
-		if !again && !slices.ContainsFunc(todo, isPending) {
+		if !again && !slices.ContainsFunc(slices.Collect(maps.Keys(todo)), isPending) {
 			r.noteUnreadable(held, current)
 			for k := range current {
 				if e := r.done[k]; e != nil {
@@ -121,39 +126,53 @@ func (r *run) noteUnreadable(held map[string]*catalog.TenantBlocks, current map[
 	}
 }
 
-// copyAll copies the newest blocks first, because merges remove those soonest.
-func (r *run) copyAll(ctx context.Context, blocks []blockKey) error {
-	slices.SortFunc(blocks, func(a, b blockKey) int { return strings.Compare(b.ID, a.ID) })
+// inParallel begins the copies of blocks in their order, several at a time. The first error cancels the others.
+func inParallel[B any](ctx context.Context, blocks []B, bytes func(B) int64, do func(context.Context, B) error) error {
 	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(concurrentBlocks)
-	for _, k := range blocks {
+	slots := semaphore.NewWeighted(concurrentSmallBlocks)
+	for _, b := range blocks {
+		taken := int64(1)
+		if size := bytes(b); size == 0 || size >= smallBlock { // a listing has no size for a block of Tempo
+			taken = concurrentSmallBlocks / concurrentBlocks
+		}
+		_ = slots.Acquire(context.WithoutCancel(ctx), taken) // only a canceled context is an error
 		group.Go(func() error {
-			e, copied, err := r.ensure(ctx, k)
-			failure, inSource := errors.AsType[sourceError](err)
-			switch {
-			case inSource && errors.Is(failure, bucket.ErrNotFound): // the next pass finds what has replaced it
-				return nil
-			case inSource && (errors.Is(failure, bucket.ErrDenied) || errors.Is(failure, errDiffers)):
-				r.miss(k.Tenant, "%s: %v", k, err)
-			case err != nil:
-				return fmt.Errorf("copy %s: %w", k, err)
-			case e.Damaged:
-				r.miss(k.Tenant, "spans of %s, which are damaged in the bucket too", k)
-			}
-			r.mu.Lock()
-			defer r.mu.Unlock()
-			r.done[k] = e
-			if copied {
-				r.result.Copied++
-				r.result.Bytes += e.bytes()
-			}
-			if r.Progress != nil {
-				r.Progress(r.result)
-			}
-			return nil
+			defer slots.Release(taken)
+			return do(ctx, b)
 		})
 	}
 	return group.Wait()
+}
+
+// copyAll copies the newest blocks first, because merges remove those soonest.
+func (r *run) copyAll(ctx context.Context, bytes map[blockKey]int64) error {
+	blocks := slices.SortedFunc(maps.Keys(bytes), func(a, b blockKey) int { return strings.Compare(b.ID, a.ID) })
+	size := func(k blockKey) int64 { return bytes[k] }
+	return inParallel(ctx, blocks, size, func(ctx context.Context, k blockKey) error {
+		e, copied, err := r.ensure(ctx, k)
+		failure, inSource := errors.AsType[sourceError](err)
+		switch {
+		case inSource && errors.Is(failure, bucket.ErrNotFound): // the next pass finds what has replaced it
+			return nil
+		case inSource && (errors.Is(failure, bucket.ErrDenied) || errors.Is(failure, errDiffers)):
+			r.miss(k.Tenant, "%s: %v", k, err)
+		case err != nil:
+			return fmt.Errorf("copy %s: %w", k, err)
+		case e.Damaged:
+			r.miss(k.Tenant, "spans of %s, which are damaged in the bucket too", k)
+		}
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.done[k] = e
+		if copied {
+			r.result.Copied++
+			r.result.Bytes += e.bytes()
+		}
+		if r.Progress != nil {
+			r.Progress(r.result)
+		}
+		return nil
+	})
 }
 
 // ensure copies a block unless the copy has it in good order.

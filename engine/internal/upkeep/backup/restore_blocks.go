@@ -8,8 +8,6 @@ import (
 	"slices"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
 	"github.com/ringctl/ringctl/engine/internal/upkeep/elsewhere"
@@ -45,17 +43,12 @@ func (r *restore) copyBlocks(ctx context.Context) error {
 }
 
 func (r *restore) copyAll(ctx context.Context, blocks []*entry) error {
-	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(concurrentBlocks)
-	for _, e := range blocks {
-		group.Go(func() error {
-			if r.has.has(e.folder() + block.MetaName) { // from an interrupted restore
-				return r.count(e, e, nil)
-			}
-			return r.count(e, e, r.copyBlock(ctx, e))
-		})
-	}
-	return group.Wait()
+	return inParallel(ctx, blocks, (*entry).bytes, func(ctx context.Context, e *entry) error {
+		if r.has.has(e.folder() + block.MetaName) { // from an interrupted restore
+			return r.count(e, e, nil)
+		}
+		return r.count(e, e, r.copyBlock(ctx, e))
+	})
 }
 
 // count adds the outcome for a block to the result. written is nil if the destination needed nothing. A block that
