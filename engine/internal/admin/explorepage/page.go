@@ -17,6 +17,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/klauspost/compress/gzhttp"
+	"github.com/klauspost/compress/gzip"
+
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/engine/internal/admin/localapi"
 	"github.com/ringctl/ringctl/internal/tracing/explore"
@@ -65,19 +68,25 @@ type Config struct {
 // Receiver is a port for spans. Protocol is a value of OTEL_EXPORTER_OTLP_PROTOCOL.
 type Receiver struct{ Protocol, Scheme, Address string }
 
-// Handler serves [Path].
-type Handler struct {
+// handler serves [Path].
+type handler struct {
 	cfg       Config
 	templates *template.Template
 }
 
-// New returns the handler of the views.
-func New(cfg Config) (*Handler, error) {
+// New returns the handler of the views. It compresses them, because a trace takes 700 bytes of HTML for each span.
+func New(cfg Config) (http.Handler, error) {
 	templates, err := template.New("").Funcs(functions).ParseFS(templateFiles, "web/*.html")
 	if err != nil {
 		return nil, fmt.Errorf("read the web UI's templates: %w", err)
 	}
-	return &Handler{cfg, templates}, nil
+	// A small first update must not decide against compression, because the whole view follows in the same response.
+	compress, err := gzhttp.NewWrapper(gzhttp.MinSize(0), gzhttp.CompressionLevel(gzip.BestSpeed),
+		gzhttp.EnableZstd(false))
+	if err != nil {
+		return nil, fmt.Errorf("set up the compression of the web UI: %w", err)
+	}
+	return compress(&handler{cfg, templates}), nil
 }
 
 // view is one request for a view, and what the templates draw of it.
@@ -119,7 +128,7 @@ var loaders = map[string]func(*view, context.Context) error{
 }
 
 // ServeHTTP draws a view. Missing or wrong credentials result in plain text, as they do in the API.
-func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Security-Policy", "default-src 'none'; frame-ancestors 'none'; sandbox")
 	w.Header().Set("X-Content-Type-Options", "nosniff")
 	w.Header().Set("Cache-Control", "no-store")

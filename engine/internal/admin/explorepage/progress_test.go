@@ -33,6 +33,9 @@ func TestViewShowsCountsEarlyAndEndsWithItsClient(t *testing.T) {
 	resp, err := server.Client().Do(r)
 	must(t, err)
 	defer resp.Body.Close()
+	if !resp.Uncompressed {
+		t.Error("the updates were sent without compression")
+	}
 	var line string
 	for lines := bufio.NewReader(resp.Body); !strings.Contains(line, `"html"`); {
 		line, err = lines.ReadString('\n')
