@@ -142,7 +142,8 @@ func (s *site) time(ctx context.Context, o operation, roundTrip time.Duration) (
 func withSite(ctx context.Context, c config, spans int64, f func(*site) error) (err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	if c.dir, err = os.MkdirTemp(c.dir, "site"); err != nil {
+	c.dir, err = os.MkdirTemp(c.dir, "site")
+	if err != nil {
 		return err
 	}
 	s := &site{config: c, near: &server{data: filepath.Join(c.dir, "blocks"), client: &http.Client{Timeout: timeout}}}
