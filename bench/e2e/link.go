@@ -45,7 +45,7 @@ func (l *link) offer(ctx context.Context, addr string) (string, error) {
 }
 
 func (l *link) serve(client *net.TCPConn, addr string) {
-	defer client.Close()
+	defer client.Close() //nolint:errcheck // both directions have ended
 	connected := time.Now().Add(time.Duration(l.roundTrip.Load()))
 	server, err := net.Dial("tcp", addr)
 	if err != nil {
