@@ -16,7 +16,8 @@ import (
 
 // OpenCheck asks the replicas for the open traces among those that they evaluate.
 type OpenCheck struct {
-	// Within is the time range of the request with its margin. Segments outside of it are not evaluated. An end of 0 is open.
+	// Within is the time range of the request with its margin. Segments outside of it are not evaluated. An end of 0
+	// is open.
 	Within Times
 	// InBlocks includes the traces of recent blocks.
 	InBlocks bool

@@ -40,7 +40,8 @@ func (d *straddler) Span(raw []byte) error {
 		return err
 	}
 	reach := []int64{int64(search.Margin), int64(20 * time.Second)}[d.r.Intn(2)]
-	if d.n++; d.n == 1 {
+	d.n++
+	if d.n == 1 {
 		reach = 0
 	}
 	length := d.w.end - d.w.start

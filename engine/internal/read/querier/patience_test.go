@@ -146,7 +146,9 @@ func TestSlowReplicas(t *testing.T) {
 		"the only owner may be frozen for a while": {
 			countRequest(), owners(abc[:1]), takes{"a": s + frozen}, outcome{after: s + frozen},
 		},
-		"a search does without a frozen one": {searchRequest(), anyTwo, takes{"c": stuck + frozen}, outcome{after: spareAfter}},
+		"a search does without a frozen one": {
+			searchRequest(), anyTwo, takes{"c": stuck + frozen}, outcome{after: spareAfter},
+		},
 		"a search waits less for the others if one is known to hang": {
 			searchRequest(), anyTwo, takes{"a": s / 100, "b": s / 100, "c": stuck + longFrozen}, outcome{after: s / 50},
 		},

@@ -259,7 +259,8 @@ func (r *Reconciler) judgeWith(ctx context.Context, f *confirmation, conns []*co
 			if !f.needsAll && decide(r, judge) == nil {
 				return nil
 			}
-			if f.mayDecline && r.cfg.Now().Sub(since) > longCopy && r.repairs.lastCopy().After(since) {
+			now := r.cfg.Now()
+			if left, _ := r.repairs.left(1, now); left > 0 && f.mayDecline && now.Sub(since) > longCopy {
 				return errCopying // as after a hang, when it has missed some spans of every other replica
 			}
 		}
