@@ -81,7 +81,7 @@ func (s *session) plan(req query.Request, w timeRange, queriers []string, late l
 	cached := f.cfg.CachedJobs && req.TraceID == nil && len(blocks) > 0
 	blocksApart := cached || s.onPartial != nil                           // from the job for the replicas
 	severalPlaces := f.cfg.Replicated || blocksApart || len(queriers) > 1 // may evaluate copies of a span
-	if severalPlaces && req.Search != nil { // invariant 6
+	if severalPlaces && req.Search != nil {                               // invariant 6
 		req.Search = new(*req.Search)
 		req.Search.SpanKeys = true
 	}
