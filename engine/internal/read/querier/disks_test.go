@@ -18,15 +18,16 @@ import (
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
-// withCopies returns the plan of a request to some replicas, of which so many have each span.
+// withCopies returns the plan of a request to some replicas, of which so many have each span. The last ones are
+// the spares.
 func withCopies(copies int, ids ...string) Plan {
 	p := Plan{groups: map[groupID]*group{}}
 	g := p.group(groupID{})
 	g.spread.Copies = copies
-	for _, id := range ids {
+	for n, id := range ids {
 		i := &ring.Instance{ID: id, Addr: id, State: ring.Active}
 		g.addMember(i, true, true)
-		p.Replicas = append(p.Replicas, Replica{}.at(i))
+		p.Replicas = append(p.Replicas, Replica{rank: uint64(n)}.at(i))
 	}
 	return p
 }

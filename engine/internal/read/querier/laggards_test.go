@@ -38,7 +38,7 @@ func TestQueriesAvoidAKnownSlowReplica(t *testing.T) {
 	}{
 		"a count takes another owner":    {countRequest(), owners([]string{"a", "c"}, []string{"b"}), avoided},
 		"a count needs the only owner":   {countRequest(), owners([]string{"a"}, []string{"b"}), awaited},
-		"a search does without it":       {searching, tolerating(1), slices.Repeat(durations{spareAfter}, 5)},
+		"a search does without it":       {searching, tolerating(1), slices.Repeat(durations{spareAfter + fast}, 5)},
 		"a search needs it for a quorum": {searching, tolerating(0), awaited},
 	} {
 		synctest.Test(t, func(t *testing.T) {

@@ -15,7 +15,7 @@ import (
 // and only wastes its work in the second. So it is left out only if others have its spans, only if it takes much
 // longer than those that have answered, and only once in a job.
 
-// spareAfter replaces querier.ask_timeout for a search or lookup. It loses no work by doing without a replica.
+// spareAfter replaces querier.ask_timeout for a search or lookup, once a replica has responded.
 const spareAfter = 100 * time.Millisecond
 
 var (
@@ -32,6 +32,7 @@ type calls struct {
 	ended     chan int
 	suspected chan suspicion
 	replaced  bool // see [round.replaceSuspects]
+	start     func(index int)
 }
 
 // suspicion reports whether the replica of a call seems to hang now.
@@ -53,13 +54,14 @@ func (c *calls) watch(ctx context.Context, call int) context.Context {
 // await returns when all calls have ended. It cancels those that are not worth waiting for.
 func (r *round) await(ctx context.Context, c *calls) {
 	began, timeout, lags := time.Now(), r.querier.cfg.ReplicaTimeout, errOverdue
-	if !r.q.CountOnce() {
-		timeout, lags = min(timeout, spareAfter), errSlow
-	}
 	limit, why := r.querier.cfg.longestCall(ctx)
 	overdue, tooLate := time.NewTimer(timeout), time.NewTimer(limit)
 	defer overdue.Stop()
 	defer tooLate.Stop()
+	if !r.q.CountOnce() {
+		timeout, lags = min(timeout, spareAfter), errSlow
+	}
+	hurries := false       // a search ends with the first replicas that are enough
 	var took time.Duration // the last call that has ended, of a replica that is no suspect
 	replace := time.NewTimer(limit)
 	defer replace.Stop()
@@ -76,17 +78,26 @@ func (r *round) await(ctx context.Context, c *calls) {
 			}
 			delete(c.pending, i)
 			overdue.Reset(max(timeout, 2*ended) - ended)
+			if hurries {
+				overdue.Reset(0)
+			}
+			if ctx.Err() == nil && r.hasFailures() {
+				r.callSpares(c)
+			}
 		case s := <-c.suspected:
 			if key, pending := c.pending[s.call]; pending {
 				r.suspects[key] = s.suspect
 			}
-			if !r.q.CountOnce() {
-				timeout = 0 // a replica that hangs would cost spareAfter in every round
+			if s.suspect && !r.q.CountOnce() { // a replica that hangs would cost spareAfter in every round
+				hurries = true
+				overdue.Reset(0)
 			}
 		case <-replace.C:
 			r.replaceSuspects(c)
 		case <-overdue.C:
-			if r.canSpare(c.pending) {
+			if r.callSpares(c) {
+				hurries = true
+			} else if r.canSpare(c.pending) {
 				c.cancelAll(lags)
 			}
 		case <-tooLate.C:

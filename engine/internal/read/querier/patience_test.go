@@ -146,18 +146,21 @@ func TestSlowReplicas(t *testing.T) {
 		"the only owner may be frozen for a while": {
 			countRequest(), owners(abc[:1]), takes{"a": s + frozen}, outcome{after: s + frozen},
 		},
-		"a search does without a frozen one": {
-			searchRequest(), anyTwo, takes{"c": stuck + frozen}, outcome{after: spareAfter},
+		"a search does without its spare": {searchRequest(), anyTwo, takes{"c": stuck}, outcome{}},
+		"a search calls its spare if one lags": {
+			searchRequest(), anyTwo, takes{"b": stuck, "c": s / 100}, outcome{after: spareAfter + s/100},
 		},
-		"a search waits less for the others if one is known to hang": {
-			searchRequest(), anyTwo, takes{"a": s / 100, "b": s / 100, "c": stuck + longFrozen}, outcome{after: s / 50},
+		"a heavy search gives the others as long again": {
+			searchRequest(), anyTwo, takes{"a": s, "b": stuck, "c": s}, outcome{after: 3 * s},
+		},
+		"a search calls its spare at once if one is known to hang": {
+			searchRequest(), anyTwo, takes{"a": s / 100, "b": stuck + longFrozen, "c": s / 100}, outcome{after: s / 100},
 		},
 		"a search needs one of two frozen ones": {
-			searchRequest(), anyTwo, takes{"b": s + frozen, "c": stuck + frozen}, outcome{after: 2 * (s + frozen)},
+			searchRequest(), anyTwo, takes{"b": s + frozen, "c": stuck + frozen}, outcome{after: s + frozen},
 		},
-		"a search does without one of three": {searchRequest(), anyTwo, takes{"c": stuck}, outcome{after: spareAfter}},
-		"a search waits for two of three": {
-			searchRequest(), anyTwo, takes{"a": 15 * s, "b": 20 * s, "c": stuck}, outcome{after: 40 * s},
+		"a search calls its spare if none responds": {
+			searchRequest(), anyTwo, takes{"a": 15 * s, "b": stuck, "c": 20 * s}, outcome{after: 30 * s},
 		},
 	} {
 		if got, detail := runSlowly(t, slow{&cluster{plan: c.plan}, c.takes}, c.req); got != c.want {

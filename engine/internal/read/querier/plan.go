@@ -56,6 +56,7 @@ type Replica struct {
 	Moved bool
 	disk  uint64 // see [query.Request]
 	mark  uint64 // see [ringapi.MarkOf]
+	rank  uint64 // see [placed.rank]; only for a search or lookup
 	group groupID
 	// share has the tokens for which the replica answers if traces are joined across write paths.
 	share []ring.TokenRange
@@ -107,7 +108,7 @@ type Rings struct {
 }
 
 // Plan implements [Planner]. Requests that count each span once, or evaluate whole traces, go to one owner of each token or
-// partition, other requests to all healthy replicas.
+// partition, other requests to all healthy replicas but their spares.
 func (r *Rings) Plan(q *query.Request, excluded Excluded) Plan {
 	p := Plan{groups: map[groupID]*group{}}
 	now, one := r.Now(), &placed{r, r.Place(q.Tenant)}

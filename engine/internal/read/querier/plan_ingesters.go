@@ -31,6 +31,7 @@ func (r *placed) planIngesters(p *Plan, q *query.Request, excluded Excluded, now
 		isHealthy := (g.isLocal && i.ID == r.ID) || i.IsHealthy(ring.Read, all.Config().HeartbeatTimeout, now)
 		g.addMember(i, isHealthy, !r.at.InPartitions && !g.isLocal)
 		if isHealthy && !g.isLocal && !q.CountOnce() {
+			replica.rank = r.rank(i, peer.RoleIngester, nil)
 			p.Replicas = append(p.Replicas, replica.at(i))
 		}
 	}

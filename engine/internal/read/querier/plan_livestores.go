@@ -44,7 +44,7 @@ func (r *placed) planLiveStores(p *Plan, q *query.Request, excluded Excluded, no
 		}
 		for _, i := range set.Instances {
 			p.Replicas = append(p.Replicas, Replica{Role: peer.RoleLiveStore, View: view, Placement: r.settings(g),
-				Former: !inUse, group: g.groupID}.at(i))
+				Former: !inUse, group: g.groupID, rank: r.rank(i, peer.RoleLiveStore, nil)}.at(i))
 		}
 	}
 }

@@ -166,9 +166,9 @@ func TestOwnBlocksOfReplicas(t *testing.T) {
 		errs    map[string]error
 		fetched int
 	}{
-		"both are on disks":        {map[string]string{"k1": "b1", "k2": "b2"}, nil, 0},
+		"the spare has one":        {map[string]string{"k1": "b1", "k2": "b2"}, nil, 1},
 		"one is dropped":           {map[string]string{"k1": "b1"}, nil, 1},
-		"a replica is down":        {map[string]string{"k1": "b1", "k2": "b2"}, map[string]error{"k2": errDown}, 1},
+		"a replica is down":        {map[string]string{"k1": "b1", "k2": "b2"}, map[string]error{"k1": errDown}, 1},
 		"replicas do not know yet": {nil, nil, 2},
 	} {
 		var fetched atomic.Int32
@@ -181,6 +181,18 @@ func TestOwnBlocksOfReplicas(t *testing.T) {
 		if err != nil || matched(t, a) != 7 || len(a.Missing) > 0 || int(fetched.Load()) != tt.fetched {
 			t.Errorf("%s: got %+v, %v after %d blocks, want 7 spans after %d", name, a, err, fetched.Load(), tt.fetched)
 		}
+	}
+}
+
+func TestASpareEvaluatesItsBlockIfTheBucketFails(t *testing.T) {
+	c := &cluster{own: map[string]string{"k2": "b"}, plan: always(withCopies(2, "k1", "k2"))}
+	c.sources = map[string]columnar.Source{"k1": spans(t, 1), "k2": spans(t, 1), "b": spans(t, 7)}
+	noBucket := querytest.Blocks(new(cluster).Open)
+	job := &query.Job{Request: searchRequest(), Recent: true, Blocks: []string{"b"}}
+	job.OwnBlocks = job.Blocks
+	a, err := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: time.Minute}, c, noBucket, c).RunJob(t.Context(), job)
+	if err != nil || matched(t, a) != 7 || len(a.Missing) > 0 {
+		t.Errorf("got %+v and %v, want 7 spans", a, err)
 	}
 }
 
@@ -203,17 +215,17 @@ func TestFailures(t *testing.T) {
 		missing string // in the response
 		code    codes.Code
 	}{
-		{"another replica has the spans", either, map[string]error{"k2": errDown}, nil, "", codes.OK},
+		{"another replica has the spans", either, map[string]error{"k1": errDown}, nil, "", codes.OK},
 		{"no other replica has them", both, map[string]error{"k2": errDown}, nil,
 			"recent spans of k2: connection refused", codes.OK},
-		{"older release", either, map[string]error{"k2": errOldRelease}, nil, "", codes.OK},
+		{"older release", either, map[string]error{"k1": errOldRelease}, nil, "", codes.OK},
 		{"older release, no other replica", both, map[string]error{"k2": errOldRelease}, nil,
 			"recent spans of k2: the request needs protocol version 2", codes.OK},
 		{"missing in the plan", Plan{Replicas: two, Missing: []gap.Gap{{Text: "partition 7"}}}, nil, nil, "partition 7",
 			codes.OK},
 		{"block gone", Plan{Replicas: two}, nil, []string{"b9"}, "block b9: no such block", codes.OK},
 		{"all fail", either, map[string]error{"k1": errDown, "k2": errDown}, nil, "", codes.Unavailable},
-		{"invalid request", either, map[string]error{"k2": status.Error(codes.InvalidArgument, "no")}, nil,
+		{"invalid request", either, map[string]error{"k1": status.Error(codes.InvalidArgument, "no")}, nil,
 			"", codes.InvalidArgument},
 		{"over a limit", Plan{Replicas: two}, map[string]error{"k2": status.Error(codes.ResourceExhausted, "too much")}, nil, "", codes.ResourceExhausted},
 	} {

@@ -53,7 +53,7 @@ func (q *Querier) queryReplicas(ctx context.Context, plan Plan, g *merger) (last
 	changeWait := min(maxChangeWait, cmp.Or(q.cfg.MaxWait, maxChangeWait))
 	for ; ; last = &plan {
 		mayAbandon := time.Since(began) < changeWait/2
-		r := q.round(ctx, plan, excluded, watches, g.q, mayAbandon)
+		r := q.round(ctx, plan, excluded, watches, g, mayAbandon)
 		q.declines.note(g.q.Tenant, r.excluded, time.Now())
 		gaps := slices.Concat(plan.Missing, r.verdict.gaps())
 		if len(gaps) == 0 && doubt != nil {
@@ -107,6 +107,7 @@ func onlyUnconfirmed(gaps []gap.Gap) bool {
 // finish adds the results of the last round to g.
 func (r *round) finish(g *merger, gaps []gap.Gap, excluded Excluded) {
 	g.addAll(&r.merger)
+	g.spares = len(r.spares) > 0
 	g.miss(gaps)
 	needsAll := len(r.plan.groups) == 0 && !r.q.CountOnce() // only the disks can show that a replica is dispensable
 	if r.refused != nil || len(r.verdict.needed) > 0 || needsAll {
@@ -133,17 +134,25 @@ type round struct {
 	refused    error               // the request is wrong or over a limit
 	watches    bool                // it need not wait for suspects
 	suspects   map[ReplicaKey]bool // seem to hang, see [peer.OnSuspicion]
+	spares     []int               // of the plan's replicas; excluded until they are called
 	// endedByDecline says that the other calls were cancelled, so the round has no results.
 	endedByDecline bool
 }
 
 func (q *Querier) round(
-	ctx context.Context, plan Plan, earlier Excluded, watches bool, req *query.Request, mayAbandon bool,
+	ctx context.Context, plan Plan, earlier Excluded, watches bool, g *merger, mayAbandon bool,
 ) *round {
+	req := g.q
 	r := &round{merger: merger{ctx: ctx, q: req}, querier: q, plan: plan, earlier: earlier, excluded: Excluded{}}
 	r.watches, r.suspects, r.mayAbandon = watches, map[ReplicaKey]bool{}, mayAbandon
 	ctx = peer.WithTicket(ctx, rand.Uint64())
-	responses := r.queryAll(ctx, plan.Replicas, func(int) bool { return true })
+	if g.spares {
+		r.spares = plan.spares()
+	}
+	for _, i := range r.spares {
+		r.excluded[plan.Replicas[i].key()] = Exclusion{Err: errSpare}
+	}
+	responses := r.queryAll(ctx, plan.Replicas, func(i int) bool { return !slices.Contains(r.spares, i) })
 	if r.endedByDecline {
 		return r
 	}
@@ -172,10 +181,8 @@ func (r *round) queryAll(ctx context.Context, replicas []Replica, selected func(
 	c := &calls{pending: map[int]ReplicaKey{}, cancels: map[int]context.CancelCauseFunc{}, cancelAll: cancel}
 	c.ended, c.suspected = make(chan int), make(chan suspicion)
 	began, timings := time.Now(), make([]timing, len(replicas))
-	for i, to := range replicas {
-		if !selected(i) {
-			continue
-		}
+	c.start = func(i int) {
+		to := replicas[i]
 		to.MayDecline = to.MayDecline || (r.mayAbandon && !r.q.CountOnce())
 		call, stop := context.WithCancelCause(ctx)
 		c.pending[i], c.cancels[i] = to.key(), stop
@@ -218,6 +225,11 @@ func (r *round) queryAll(ctx context.Context, replicas []Replica, selected func(
 				responses[i] = response
 			}
 		}(call)
+	}
+	for i := range replicas {
+		if selected(i) {
+			c.start(i)
+		}
 	}
 	r.await(ctx, c)
 	r.endedByDecline = r.endedByDecline || errors.Is(context.Cause(ctx), errDeclinedElsewhere)
