@@ -167,12 +167,13 @@ func (grpcZstd) Name() string { return "zstd" }
 
 // Compress implements gRPC's Compressor.
 func (grpcZstd) Compress(w io.Writer) (io.WriteCloser, error) {
-	return zstd.NewWriter(w, zstd.WithEncoderConcurrency(1), zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithWindowSize(streamWindow))
+	return zstd.NewWriter(w, zstd.WithEncoderConcurrency(1), zstd.WithEncoderLevel(zstd.SpeedFastest),
+		zstd.WithWindowSize(smallExport))
 }
 
 // Decompress implements gRPC's Compressor.
 func (grpcZstd) Decompress(r io.Reader) (io.Reader, error) {
-	z, err := zstd.NewReader(r, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(streamWindow))
+	z, err := zstd.NewReader(r, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(smallExport))
 	return smallMessage(z), err
 }
 
