@@ -21,6 +21,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 	"github.com/ringctl/ringctl/internal/support/clock"
+	"github.com/ringctl/ringctl/internal/support/slowlock"
 )
 
 // Config describes a process.
@@ -59,7 +60,7 @@ type Occupancy struct {
 	verdict  atomic.Pointer[verdict]
 	deciding sync.Mutex
 
-	writing sync.Mutex
+	writing slowlock.Mutex
 	written Sign // what the bucket has, as far as this process knows; zero for no sign
 
 	// Only the goroutine of Run uses these.
