@@ -134,6 +134,8 @@ type PartitionStatus struct {
 	Unverified bool
 	// NeedsCommit says that Kafka or the bucket should get Built again, even if no record follows.
 	NeedsCommit bool
+	// IsCompacted says that Kafka may delete any record, although Begin stays the same.
+	IsCompacted bool
 }
 
 // Next returns the offset of the first record that is not in a block.
@@ -190,7 +192,7 @@ func (c *Client) status(ctx context.Context, l *ledger) (map[int32]PartitionStat
 				}
 			}
 		}
-		s.Built.TopicID = l.topicID
+		s.Built.TopicID, s.IsCompacted = l.topicID, c.topic.Load().unwritable() != nil
 		isUnsaved := e.saved.Next() != s.Next() && time.Since(e.savedAt) > savePeriod
 		isStale := !isValid || committed.Next() != s.Next() || time.Since(committed.Committed()) > keepPeriod
 		s.NeedsCommit = s.End > 0 && !s.Unverified && (isUnsaved || isStale || s.Built.Uncounted > 0)

@@ -62,6 +62,17 @@ func (f *Follower) abandon(ctx context.Context, to fate) error {
 	return err
 }
 
+// displace abandons the records of a log that may have gaps. The caller holds f.adding.
+func (f *Follower) displace(ctx context.Context) error {
+	err := f.abandon(ctx, displaced)
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if len(f.unbuilt) > 0 { // a block of a builder may hide a displaced one before queries know its copy
+		f.unsureUntil = time.Now().Add(f.cfg.Visible)
+	}
+	return err
+}
+
 // restart prepares for a log whose offsets no longer mean what they did: the topic is new, or Kafka has lost the end of
 // the partition. In the second case, block-builders may have passed the offsets that Kafka now uses again, so the
 // follower stores these records itself.
@@ -107,7 +118,9 @@ func (f *Follower) compare(ctx context.Context, s spanlog.PartitionStatus, posit
 		err = f.abandon(ctx, displaced)
 	default:
 		isLost := func(from, to int64) bool { return from < max(s.Begin, s.Built.Floor) && !s.Built.Covers(from, to) }
-		if h.isOpen && isLost(h.from, f.position.Load()) {
+		if s.IsCompacted {
+			err = f.displace(ctx)
+		} else if h.isOpen && isLost(h.from, f.position.Load()) {
 			err = f.cut(ctx, h.isClosed)
 		}
 		rescuedUntil = f.sort(s, isLost)
