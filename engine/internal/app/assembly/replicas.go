@@ -108,6 +108,7 @@ func (e *Engine) openLiveStore() error {
 	e.shutdown.AddLiveStore(shutdown.LiveStore{
 		Instance: instance, Partition: owned, Gossip: e.rings, IsUnused: isUnused, Flush: store.Flush, Kafka: e.spans,
 		KafkaIsDefault: e.cfg.Distributor.WritePath == config.PathKafka, VisibleAfter: horizon.VisibleAfter(e.cfg),
+		Reactivates: e.cfg.LiveStore.PartitionRing.ActivateOnStartup,
 	})
 	return nil
 }

@@ -48,6 +48,8 @@ type LiveStore struct {
 	// Kafka is nil without the Kafka write path. KafkaIsDefault is true if Kafka is the default write path.
 	Kafka          *spanlog.Client
 	KafkaIsDefault bool
+	// Reactivates says that the next start activates the partition. Otherwise a restart must leave it ACTIVE.
+	Reactivates bool
 	// VisibleAfter is the time after which every querier reads a block that was uploaded.
 	VisibleAfter time.Duration
 }
@@ -78,7 +80,7 @@ func (h *liveStoreHandover) run(ctx context.Context, reason kubernetes.Reason) e
 		h.Instance.SetUnregister(false) // the other owners wait until it is back
 		return h.Instance.AwaitTurn(ctx, h.Gossip.IsDead, h.keepsOwners)
 	}
-	if h.KafkaIsDefault || len(h.Partition.Ring().IDs(partition.Active)) < 2 {
+	if h.KafkaIsDefault || !h.Reactivates || len(h.Partition.Ring().IDs(partition.Active)) < 2 {
 		return nil
 	}
 	// Spans go to other partitions until the live-store is back.
