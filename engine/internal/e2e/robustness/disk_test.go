@@ -52,13 +52,17 @@ func (w *world) moveDisk(d *disk) {
 		to := d.dir + strings.TrimPrefix(path, from)
 		switch {
 		case err != nil:
-			return err
 		case entry.Name() == "reserve": // see fakeReserve
 			return fs.SkipDir
 		case entry.IsDir():
 			return os.MkdirAll(to, 0o700)
+		default:
+			err = w.copyFile(path, to)
 		}
-		return w.copyFile(path, to)
+		if errors.Is(err, fs.ErrNotExist) { // its process has just deleted it
+			return nil
+		}
+		return err
 	}))
 }
 

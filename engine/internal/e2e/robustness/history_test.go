@@ -51,7 +51,7 @@ type layout struct {
 	twoSeeds   bool // only the first two nodes are
 	slowGossip bool // gossip has Tempo's settings
 	noFlush    bool // a replica uploads nothing at its shutdown
-	handover   bool // a replica shuts down with the settings of the Helm chart
+	handover   bool // a replica shuts down with the delay and the handover of the Helm chart
 	bothPaths  bool // a cluster of ingesters also has one live-store, to which tenants can move
 	tenants    bool // there are several tenants
 	shortWaits bool // blocks are cut, merged and settled in minutes

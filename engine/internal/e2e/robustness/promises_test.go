@@ -67,6 +67,10 @@ func (w *world) reassess() {
 	p.needsOperator = p.needsOperator || w.isWriteQuorum(p.wiped)
 	beyond = beyond || !w.kafka.works()
 	hasLoss := p.needsOperator || (w.kafka != nil && w.kafka.mayHaveLost)
+	away := w.nodesWhere(func(n *node) bool {
+		return n.replica && n.isMember() && n.condition != running && !slices.Contains(p.wiped, n)
+	})
+	hasLoss = hasLoss || (len(p.wiped) > 0 && w.isWriteQuorum(append(away, p.wiped...))) // until these return
 	suspended := [2]bool{writes: beyond, queries: beyond || hasLoss || w.stores["traces"].condition != bucketUp}
 	for kind := range suspended {
 		if p.suspended[kind] && !suspended[kind] {
@@ -95,17 +99,20 @@ func (w *world) loseDisk(n *node) {
 	}
 }
 
-// isWriteQuorum reports whether some replicas may have acknowledged a span without any other.
+// isWriteQuorum reports whether the disks of some replicas may have acknowledged a span without any other. A replica
+// that is listed twice has lost two disks.
 func (w *world) isWriteQuorum(nodes []*node) bool {
 	copies := w.fewestCopies
 	if w.layout.shape == shapePartitions {
 		copies = 1 // a partition goes on with the owners that are left
 	}
-	return slices.ContainsFunc(nodes, func(a *node) bool {
-		return copies == 1 || slices.ContainsFunc(nodes, func(b *node) bool {
-			return a != b && (a.zone == "" || a.zone != b.zone)
-		})
-	})
+	for i, a := range nodes {
+		isElsewhere := func(b *node) bool { return a.zone == "" || a.zone != b.zone }
+		if copies == 1 || slices.ContainsFunc(nodes[:i], isElsewhere) {
+			return true
+		}
+	}
+	return false
 }
 
 // isWhole reports whether all members run and reach each other.
