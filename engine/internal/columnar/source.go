@@ -296,6 +296,8 @@ type Traces struct {
 	Perm []uint32
 	// Distinct has traces that are known to have no span twice in the segment. It may be nil.
 	Distinct Bitmap
+	// Starts and Ends have the first start and the last end of the spans of each trace. They may be nil.
+	Starts, Ends []int64
 }
 
 // SetRows adds the rows of the trace with an index to a bitmap.

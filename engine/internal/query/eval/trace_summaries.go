@@ -16,10 +16,18 @@ type TraceSummaries struct {
 
 // TraceTimes is TraceSummaries without the roots, if these are stored.
 func (s *Scan) TraceTimes(traces columnar.Bitmap) (*TraceSummaries, error) {
-	if s.sum != nil || s.lacksStarts() || len(s.Columns(columnar.ScopeTrace, columnar.KeyTraceEnd).Columns) == 0 {
+	if s.sum != nil || s.lacksStarts() {
 		return s.TraceSummaries(traces)
 	}
 	sum := &TraceSummaries{elsewhere: s.roots}
+	if len(s.Columns(columnar.ScopeTrace, columnar.KeyTraceEnd).Columns) == 0 {
+		t, err := s.Traces()
+		if err != nil || t.Starts == nil || s.selected != nil {
+			return s.TraceSummaries(traces)
+		}
+		sum.starts, sum.ends = t.Starts, t.Ends
+		return sum, nil
+	}
 	var err error
 	if sum.startCol, err = s.read(s.Columns(columnar.ScopeTrace, columnar.KeyTraceStart), 0, traces); err != nil {
 		return nil, err

@@ -29,20 +29,24 @@ func (x *traceIndex) of(cols *block.Columns) *columnar.Traces {
 	n := len(cols.IDs)
 	grown, from := rowsByTrace(cols, len(x.last.Perm))
 	t := columnar.Traces{IDs: make([]trace.ID, n), Offsets: make([]uint32, n+1), Perm: make([]uint32, 0, cols.Rows)}
-	t.Distinct = columnar.NewBitmap(n)
+	t.Distinct, t.Starts, t.Ends = columnar.NewBitmap(n), make([]int64, n), make([]int64, n)
+	durations := cols.Fixed[block.ColDuration].Ints
 	numbers, old := x.withNewTraces(cols.IDs), uint32(0)
 	for place, no := range numbers {
 		isDistinct := false
 		if int(no) < len(x.numbers) {
 			t.Perm = append(t.Perm, x.last.Perm[x.last.Offsets[old]:x.last.Offsets[old+1]]...)
-			isDistinct = x.last.Distinct.Has(old)
+			isDistinct, t.Starts[place], t.Ends[place] = x.last.Distinct.Has(old), x.last.Starts[old], x.last.Ends[old]
 			old++
 		}
 		if added := grown[from[no]:from[no+1]]; len(added) > 0 {
 			t.Perm = append(t.Perm, added...)
 			rows := t.Perm[t.Offsets[place]:]
 			block.SortByStart(rows, cols.Start) // as a block has them, so that trees get the same numbers
-			isDistinct = areDistinct(cols, rows)
+			isDistinct, t.Starts[place] = areDistinct(cols, rows), cols.Start[rows[0]]
+			for _, row := range added {
+				t.Ends[place] = max(t.Ends[place], columnar.SpanEnd(cols.Start[row], durations[row]))
+			}
 		}
 		t.IDs[place], t.Offsets[place+1] = cols.IDs[no], uint32(len(t.Perm))
 		if isDistinct {

@@ -55,6 +55,10 @@ func TestTracesOfGrowingHead(t *testing.T) {
 						t.Fatalf("seed %d: got a row of trace %s among those of %s", seed, idOf(row), id)
 					}
 				}
+				first, last := s.cols.Start[rows[0]], s.cols.Start[rows[len(rows)-1]] // the spans have no duration
+				if got.Starts[n] != first || got.Ends[n] != last {
+					t.Fatalf("seed %d: trace %s: got %d to %d, want %d to %d", seed, id, got.Starts[n], got.Ends[n], first, last)
+				}
 				if is, want := got.Distinct.Has(uint32(n)), len(spans) == len(rows); is != want {
 					t.Fatalf("seed %d: trace %s: got distinct = %v, want %v", seed, id, is, want)
 				} else if is {
