@@ -167,13 +167,12 @@ func (grpcZstd) Name() string { return "zstd" }
 
 // Compress implements gRPC's Compressor.
 func (grpcZstd) Compress(w io.Writer) (io.WriteCloser, error) {
-	return zstd.NewWriter(w, zstd.WithEncoderConcurrency(1), zstd.WithEncoderLevel(zstd.SpeedFastest),
-		zstd.WithWindowSize(smallExport))
+	return zstd.NewWriter(w, zstd.WithEncoderConcurrency(1), zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithWindowSize(streamWindow))
 }
 
 // Decompress implements gRPC's Compressor.
 func (grpcZstd) Decompress(r io.Reader) (io.Reader, error) {
-	z, err := zstd.NewReader(r, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(smallExport))
+	z, err := zstd.NewReader(r, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(streamWindow))
 	return smallMessage(z), err
 }
 

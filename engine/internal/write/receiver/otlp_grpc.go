@@ -47,10 +47,10 @@ var traceServiceDesc = grpc.ServiceDesc{
 func exportHandler(srv any, stream grpc.ServerStream) error { return srv.(traceServer).export(stream) }
 
 // The window of a stream bounds what a call can send before its export has memory; [messageReader] then widens it.
-// It holds the 512 spans of an SDK's export. An SDK sends one at a time, so a second round trip would halve its rate.
+// It must stay small: with 512 KiB, a thousand calls at once exhaust a container of 512 MiB.
 // The window of a connection bounds no memory, only the bytes in each round trip.
 const (
-	streamWindow = 512 << 10
+	streamWindow = 64 << 10
 	connWindow   = 64 << 20
 	readBuffer   = 128 << 10
 )
