@@ -298,6 +298,8 @@ type Traces struct {
 	Distinct Bitmap
 	// Starts and Ends have the first start and the last end of the spans of each trace. They may be nil.
 	Starts, Ends []int64
+	// Of returns the trace of a row. It may be nil; a scan that needs it then inverts Perm.
+	Of func(row uint32) uint32
 }
 
 // SetRows adds the rows of the trace with an index to a bitmap.

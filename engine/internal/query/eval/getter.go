@@ -291,7 +291,7 @@ func (s *Scan) traceRowGetter(i traceql.Intrinsic) (Getter, error) {
 	}
 	if t.Perm != nil {
 		of := s.traceOf(t)
-		return func(row uint32) Value { return get(of[row]) }, nil
+		return func(row uint32) Value { return get(of(row)) }, nil
 	}
 	at := 0
 	return func(row uint32) Value {
@@ -346,7 +346,7 @@ func (s *Scan) TraceIDGetter() (func(row uint32) trace.ID, error) {
 	}
 	if t.Perm != nil {
 		of := s.traceOf(t)
-		return func(row uint32) trace.ID { return t.IDs[of[row]] }, nil
+		return func(row uint32) trace.ID { return t.IDs[of(row)] }, nil
 	}
 	return func(row uint32) trace.ID { return t.IDs[advance(t.Offsets, 0, row)] }, nil
 }

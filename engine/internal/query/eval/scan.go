@@ -297,18 +297,20 @@ func (s *Scan) Traces() (*columnar.Traces, error) {
 // fetching them again would take a round trip for each segment.
 func (s *Scan) SetTraces(t *columnar.Traces) { s.traces = t }
 
-// traceOf returns the trace number of every row. It is needed where traces are permuted.
-func (s *Scan) traceOf(t *columnar.Traces) []uint32 {
-	if len(s.traceOfRow) == s.Len {
-		return s.traceOfRow
+// traceOf returns a function for the trace number of a row. It is needed where traces are permuted.
+func (s *Scan) traceOf(t *columnar.Traces) func(row uint32) uint32 {
+	if t.Of != nil {
+		return t.Of
 	}
-	s.traceOfRow = slices.Grow(s.traceOfRow[:0], s.Len)[:s.Len]
-	for i := range t.IDs {
-		for _, row := range t.Perm[t.Offsets[i]:t.Offsets[i+1]] {
-			s.traceOfRow[row] = uint32(i)
+	if len(s.traceOfRow) != s.Len {
+		s.traceOfRow = slices.Grow(s.traceOfRow[:0], s.Len)[:s.Len]
+		for i := range t.IDs {
+			for _, row := range t.Perm[t.Offsets[i]:t.Offsets[i+1]] {
+				s.traceOfRow[row] = uint32(i)
+			}
 		}
 	}
-	return s.traceOfRow
+	return func(row uint32) uint32 { return s.traceOfRow[row] }
 }
 
 // TracesOf returns the traces that have a row in rows.
@@ -321,7 +323,7 @@ func (s *Scan) TracesOf(rows columnar.Bitmap) (columnar.Bitmap, error) {
 	if t.Perm != nil {
 		of := s.traceOf(t)
 		for row, ok := rows.Next(0); ok; row, ok = rows.Next(row + 1) {
-			out.Set(of[row])
+			out.Set(of(row))
 		}
 		return out, nil
 	}

@@ -32,7 +32,10 @@ func (x *traceIndex) of(cols *block.Columns) *columnar.Traces {
 	t.Distinct, t.Starts, t.Ends = columnar.NewBitmap(n), make([]int64, n), make([]int64, n)
 	durations := cols.Fixed[block.ColDuration].Ints
 	numbers, old := x.withNewTraces(cols.IDs), uint32(0)
+	places, numberOf := make([]uint32, n), cols.Trace
+	t.Of = func(row uint32) uint32 { return places[numberOf[row]] }
 	for place, no := range numbers {
+		places[no] = uint32(place)
 		isDistinct := false
 		if int(no) < len(x.numbers) {
 			t.Perm = append(t.Perm, x.last.Perm[x.last.Offsets[old]:x.last.Offsets[old+1]]...)

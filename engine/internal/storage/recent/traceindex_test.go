@@ -51,7 +51,7 @@ func TestTracesOfGrowingHead(t *testing.T) {
 				rows, spans := got.Perm[got.Offsets[n]:got.Offsets[n+1]], map[int64]bool{}
 				for _, row := range rows {
 					spans[h.span[row]] = true
-					if idOf(row) != id {
+					if idOf(row) != id || got.Of(row) != uint32(n) {
 						t.Fatalf("seed %d: got a row of trace %s among those of %s", seed, idOf(row), id)
 					}
 				}
