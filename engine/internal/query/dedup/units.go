@@ -3,8 +3,8 @@ package dedup
 import (
 	"context"
 	"sort"
-	"time"
 	"strconv"
+	"time"
 
 	"github.com/cespare/xxhash/v2"
 
