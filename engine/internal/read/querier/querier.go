@@ -75,12 +75,7 @@ func (q *Querier) RunJob(ctx context.Context, job *query.Job) (*query.Response, 
 	if len(job.Locate) > 0 {
 		return executor.Locate(ctx, job, q.blocks)
 	}
-	return q.run(ctx, job, !job.CountOnce())
-}
-
-// run runs a job, with or without spares among its replicas.
-func (q *Querier) run(ctx context.Context, job *query.Job, spares bool) (*query.Response, error) {
-	g := &merger{ctx: ctx, q: &job.Request, spares: spares}
+	g := &merger{ctx: ctx, q: &job.Request}
 	var wg sync.WaitGroup
 	var plan Plan
 	var last *Plan
@@ -105,11 +100,7 @@ func (q *Querier) run(ctx context.Context, job *query.Job, spares bool) (*query.
 	}
 	rest := executor.NewQuery(&job.Request, q.blocks, nil)
 	rest.Open(ctx, without(late, g.own), dedup.UseAll)
-	gaps := len(g.gaps)
 	q.evaluate(ctx, rest, g)
-	if g.spares && len(g.gaps) > gaps && ctx.Err() == nil { // the spares may have these blocks on their disks
-		return q.run(ctx, job, false)
-	}
 	return g.response(ctx)
 }
 
@@ -218,7 +209,6 @@ type merger struct {
 	own     []string      // the blocks that replicas have evaluated
 	late    []query.Times // that the querier has found itself
 	verdict verdict       // about the responses of the replicas
-	spares  bool          // the job may leave spares uncalled; after the last round, whether it has
 }
 
 // add merges a response.

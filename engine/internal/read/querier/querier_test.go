@@ -166,7 +166,7 @@ func TestOwnBlocksOfReplicas(t *testing.T) {
 		errs    map[string]error
 		fetched int
 	}{
-		"the spare has one":        {map[string]string{"k1": "b1", "k2": "b2"}, nil, 1},
+		"both are on disks":        {map[string]string{"k1": "b1", "k2": "b2"}, nil, 0},
 		"one is dropped":           {map[string]string{"k1": "b1"}, nil, 1},
 		"a replica is down":        {map[string]string{"k1": "b1", "k2": "b2"}, map[string]error{"k1": errDown}, 1},
 		"replicas do not know yet": {nil, nil, 2},
@@ -181,18 +181,6 @@ func TestOwnBlocksOfReplicas(t *testing.T) {
 		if err != nil || matched(t, a) != 7 || len(a.Missing) > 0 || int(fetched.Load()) != tt.fetched {
 			t.Errorf("%s: got %+v, %v after %d blocks, want 7 spans after %d", name, a, err, fetched.Load(), tt.fetched)
 		}
-	}
-}
-
-func TestASpareEvaluatesItsBlockIfTheBucketFails(t *testing.T) {
-	c := &cluster{own: map[string]string{"k2": "b"}, plan: always(withCopies(2, "k1", "k2"))}
-	c.sources = map[string]columnar.Source{"k1": spans(t, 1), "k2": spans(t, 1), "b": spans(t, 7)}
-	noBucket := querytest.Blocks(new(cluster).Open)
-	job := &query.Job{Request: searchRequest(), Recent: true, Blocks: []string{"b"}}
-	job.OwnBlocks = job.Blocks
-	a, err := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: time.Minute}, c, noBucket, c).RunJob(t.Context(), job)
-	if err != nil || matched(t, a) != 7 || len(a.Missing) > 0 {
-		t.Errorf("got %+v and %v, want 7 spans", a, err)
 	}
 }
 

@@ -53,7 +53,7 @@ func (q *Querier) queryReplicas(ctx context.Context, plan Plan, g *merger) (last
 	changeWait := min(maxChangeWait, cmp.Or(q.cfg.MaxWait, maxChangeWait))
 	for ; ; last = &plan {
 		mayAbandon := time.Since(began) < changeWait/2
-		r := q.round(ctx, plan, excluded, watches, g, mayAbandon)
+		r := q.round(ctx, plan, excluded, watches, g.q, mayAbandon)
 		q.declines.note(g.q.Tenant, r.excluded, time.Now())
 		gaps := slices.Concat(plan.Missing, r.verdict.gaps())
 		if len(gaps) == 0 && doubt != nil {
@@ -107,7 +107,6 @@ func onlyUnconfirmed(gaps []gap.Gap) bool {
 // finish adds the results of the last round to g.
 func (r *round) finish(g *merger, gaps []gap.Gap, excluded Excluded) {
 	g.addAll(&r.merger)
-	g.spares = len(r.spares) > 0
 	g.miss(gaps)
 	needsAll := len(r.plan.groups) == 0 && !r.q.CountOnce() // only the disks can show that a replica is dispensable
 	if r.refused != nil || len(r.verdict.needed) > 0 || needsAll {
@@ -140,13 +139,12 @@ type round struct {
 }
 
 func (q *Querier) round(
-	ctx context.Context, plan Plan, earlier Excluded, watches bool, g *merger, mayAbandon bool,
+	ctx context.Context, plan Plan, earlier Excluded, watches bool, req *query.Request, mayAbandon bool,
 ) *round {
-	req := g.q
 	r := &round{merger: merger{ctx: ctx, q: req}, querier: q, plan: plan, earlier: earlier, excluded: Excluded{}}
 	r.watches, r.suspects, r.mayAbandon = watches, map[ReplicaKey]bool{}, mayAbandon
 	ctx = peer.WithTicket(ctx, rand.Uint64())
-	if g.spares {
+	if !req.CountOnce() && len(req.OwnBlocks) == 0 {
 		r.spares = plan.spares()
 	}
 	for _, i := range r.spares {

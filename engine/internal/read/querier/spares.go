@@ -12,6 +12,8 @@ import (
 // A search or lookup needs only enough replicas to have each span once, for example those of two zones out of three.
 // The others are its spares. It calls them too if a replica fails, seems to hang, or lags behind those that have
 // responded, and then ends with the first replicas that are enough.
+//
+// A request with new blocks has no spares. Any replica may have one of these on its disk, and the bucket is slower.
 
 var errSpare = status.Error(codes.Unavailable, "other replicas have its spans")
 
