@@ -33,6 +33,21 @@ func (c *Cluster) JoinRefusal(ctx context.Context) error {
 	return fmt.Errorf("every node of join_members that responds refuses this node: %w", refusal)
 }
 
+// ReachSeeds returns an error unless all seeds respond.
+func (c *Cluster) ReachSeeds(ctx context.Context) error {
+	seeds, err := c.seeds(ctx, c.cfg.JoinMembers)
+	if errors.Is(err, errOnlySelf) {
+		return nil
+	}
+	errs := make([]error, len(seeds))
+	var wg sync.WaitGroup
+	for i, addr := range seeds {
+		wg.Go(func() { _, errs[i] = c.dialer().Pull(ctx, addr) })
+	}
+	wg.Wait()
+	return cmp.Or(err, cmp.Or(errs...))
+}
+
 // trySeed finds out whether a seed would accept this node. Both results are zero if the seed is down, or is this node.
 func (c *Cluster) trySeed(ctx context.Context, addr string) (accepts bool, refusal error) {
 	view, err := c.dialer().Pull(ctx, addr)

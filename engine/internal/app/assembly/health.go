@@ -17,6 +17,9 @@ func (e *Engine) watchHealth() *status.Node {
 	checks := e.openChecks()
 	joining := join.Node{
 		Instance: e.cfg.Instance.ID, Rings: e.rings, Replicas: e.replicas, Occupancy: e.tenants.occupancy,
+		IsBlind: func() bool { // with Kafka, the spans of a stray node are not in its replicas alone
+			return e.storage.WasDown && !e.cfg.UsesKafka() && e.register != nil && e.register.IsBlind()
+		},
 	}
 	if !e.storage.WasDown {
 		joining.Bucket = e.storage.Bucket

@@ -32,6 +32,8 @@ type Node struct {
 	Bucket    bucket.Bucket // nil if it was down at the start
 	Replicas  Replicas
 	Occupancy *occupancy.Occupancy
+	// IsBlind reports whether neither the bucket nor another node has told the process about earlier spans.
+	IsBlind func() bool
 }
 
 // Replicas are the replicas of the process.
@@ -49,12 +51,15 @@ func (a *Acceptance) Await(n Node, p *lifecycle.Process) {
 	started := time.Now()
 	var refusal atomic.Pointer[error]
 	refusal.Store(new(errors.New("contacting memberlist.join_members")))
+	if n.IsBlind() && n.Replicas.AreNew(started) {
+		a.stray.Store(refusal.Load())
+	}
 	p.Ready.Add("gossip", func() error { return *refusal.Load() })
 	p.Add("join check", n.Rings.AfterJoin(func(ctx context.Context) error {
 		for attempt := 0; ctx.Err() == nil; attempt++ {
 			err := n.Rings.Cluster.JoinRefusal(ctx)
 			stray := n.checkLivingCluster(ctx, started)
-			err = cmp.Or(err, stray)
+			err = cmp.Or(err, stray, n.checkBlindStart(ctx, started))
 			a.stray.Store(&err)
 			refusal.Store(&err)
 			if err == nil {
@@ -63,8 +68,8 @@ func (a *Acceptance) Await(n Node, p *lifecycle.Process) {
 			if attempt == 0 {
 				p.Log.Error("this node is not ready until it has joined its cluster", "err", err)
 			}
-			for range 20 { // a stray node is ready as soon as it has joined
-				if len(n.Rings.Cluster.Members()) < 2 {
+			for turn := range 20 { // a stray node is ready as soon as it has joined
+				if turn == 0 || len(n.Rings.Cluster.Members()) < 2 {
 					_ = clock.Sleep(ctx, 250*time.Millisecond) // the outer loop checks ctx
 				}
 			}

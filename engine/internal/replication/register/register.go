@@ -162,6 +162,13 @@ func (r *Register) hasBeenUsed(ringName string) bool {
 	return false
 }
 
+// IsBlind reports whether this process has neither read the bucket nor learned of a disk with pushed spans.
+func (r *Register) IsBlind() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.readAt.IsZero() && !r.hasBeenUsed(ringapi.HeldByIngesters) && !r.hasBeenUsed(ringapi.HeldByLiveStores)
+}
+
 // noteIfUnused sets unusedAt. The caller holds mu.
 func (r *Register) noteIfUnused() {
 	if !r.hasBeenUsed(ringapi.HeldByIngesters) && !r.hasBeenUsed(ringapi.HeldByLiveStores) {
