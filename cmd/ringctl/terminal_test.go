@@ -174,8 +174,10 @@ func TestDemoInTerminal(t *testing.T) {
 	u.see("▲ WARNING ingester", "ingester-b-1 is down; writes and queries work")
 	u.press([]string{"2", "j", "j", "j", "j"}, "▸✗ ingester-b-1 b ACTIVE ✗ unhealthy")
 	u.confirm("X", "yes")
-	if screen := u.see("8 instances, timeout"); strings.Contains(screen, "ingester-b-1") {
-		t.Errorf("the instance is still there:\n%s", screen)
+	u.see("8 instances, timeout")
+	isGone := func(screen string) bool { return !strings.Contains(screen, "ingester-b-1") }
+	if _, err := u.Wait(t.Context(), isGone); err != nil { // the terminal may have drawn only the top of the frame
+		t.Fatal(err)
 	}
 	u.press([]string{"4"}, "✓ AGREED", "ingester ✓ all 18 members")
 	u.press([]string{"3", "j"}, "▸ 1 ACTIVE")
