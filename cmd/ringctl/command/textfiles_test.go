@@ -83,7 +83,7 @@ func TestFilesFromWindows(t *testing.T) {
 		t.Fatal(err)
 	}
 	seeds, search := " --label test --seeds "+cluster.Addr("one"), "traces search --api "+server.URL+" --token-file token"
-	record := "history record history --observe --for 300ms" + seeds
+	record := "history record history --observe --for 3s" + seeds
 	succeed(t, record, "")
 	const spans = `{"resourceSpans":[{"scopeSpans":[{"spans":[{"traceId":"11111111111111111111111111111111",` +
 		`"spanId":"2222222222222222","name":"GET","startTimeUnixNano":"1","endTimeUnixNano":"2"}]}]}]}` + "\n"
