@@ -14,8 +14,9 @@ import (
 
 // disk is the data directory of a node.
 type disk struct {
-	node *node
-	dir  string
+	node    *node
+	dir     string
+	takenAt time.Time // of a snapshot
 }
 
 func (w *world) newDisk(n *node) *disk { return &disk{node: n, dir: w.newDirectory(n.name)} }

@@ -122,16 +122,20 @@ func (w *world) takeSnapshot(s step) {
 	for _, n := range w.named(s, running, hanging, down) {
 		if n.disk != nil {
 			synctest.Wait() // no goroutine is in the middle of a write to the disk
-			n.snapshot = &disk{node: n, dir: n.disk.dir}
+			n.snapshot = &disk{node: n, dir: n.disk.dir, takenAt: time.Now()}
 			w.moveDisk(n.snapshot)
 		}
 	}
 }
 
 // revert loses the spans that a disk has got since its snapshot, so the promises treat the disk as lost.
+//
+// If no replica is left over, it skips a snapshot of the last minute. Nothing could know of the later spans, and the
+// generator cannot foresee which replicas an earlier step has removed.
 func (w *world) revert(s step) {
+	others := w.nodesWhere(func(n *node) bool { return n.replica && n.isMember() && !slices.Contains(s, n.name) })
 	for _, n := range w.named(s, down) {
-		if n.snapshot != nil {
+		if n.snapshot != nil && (len(others) > 0 || time.Since(n.snapshot.takenAt) >= time.Minute) {
 			n.disk, n.snapshot, n.hasLeft = n.snapshot, nil, false
 			w.loseDisk(n)
 		}
