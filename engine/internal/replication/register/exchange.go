@@ -296,7 +296,10 @@ func (r *Register) Ask(ctx context.Context) error {
 		r.mu.Lock()
 	}
 	failure := r.failure
-	if areHalf(nil) && !r.readAt.IsZero() {
+	// The replicas of a new cluster may have left together, just after its first push.
+	areGone := len(witnesses) == 0 && len(r.records) > 0 && !r.hasBeenUsed(ringapi.HeldByIngesters) &&
+		!r.hasBeenUsed(ringapi.HeldByLiveStores)
+	if areHalf(nil) && !r.readAt.IsZero() && !areGone {
 		return nil
 	}
 	if failure == nil {
