@@ -15,7 +15,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -33,6 +32,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/support/budget"
 	"github.com/ringctl/ringctl/internal/cluster/traffic"
 	"github.com/ringctl/ringctl/internal/support/panics"
+	"github.com/ringctl/ringctl/internal/support/slowlock"
 )
 
 // Replica is a component that holds recent spans.
@@ -112,7 +112,7 @@ type Client struct {
 	cluster  Cluster // may be nil
 	wire     *wire
 
-	mu       sync.Mutex
+	mu       slowlock.Mutex // held while connections close
 	conns    map[string]*conn
 	stopped  bool   // see Stop
 	self     string // own address
