@@ -297,8 +297,7 @@ func (r *Register) Ask(ctx context.Context) error {
 	}
 	failure := r.failure
 	// The replicas of a new cluster may have left together, just after its first push.
-	areGone := len(witnesses) == 0 && len(r.records) > 0 && !r.hasBeenUsed(ringapi.HeldByIngesters) &&
-		!r.hasBeenUsed(ringapi.HeldByLiveStores)
+	areGone := len(witnesses) == 0 && len(r.records) > 0 && r.isUnused()
 	if areHalf(nil) && !r.readAt.IsZero() && !areGone {
 		return nil
 	}

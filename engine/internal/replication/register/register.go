@@ -162,16 +162,21 @@ func (r *Register) hasBeenUsed(ringName string) bool {
 	return false
 }
 
+// isUnused reports whether no disk of any ring is known to have held pushed spans. The caller holds mu.
+func (r *Register) isUnused() bool {
+	return !r.hasBeenUsed(ringapi.HeldByIngesters) && !r.hasBeenUsed(ringapi.HeldByLiveStores)
+}
+
 // IsBlind reports whether this process has neither read the bucket nor learned of a disk with pushed spans.
 func (r *Register) IsBlind() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.readAt.IsZero() && !r.hasBeenUsed(ringapi.HeldByIngesters) && !r.hasBeenUsed(ringapi.HeldByLiveStores)
+	return r.readAt.IsZero() && r.isUnused()
 }
 
 // noteIfUnused sets unusedAt. The caller holds mu.
 func (r *Register) noteIfUnused() {
-	if !r.hasBeenUsed(ringapi.HeldByIngesters) && !r.hasBeenUsed(ringapi.HeldByLiveStores) {
+	if r.isUnused() {
 		r.unusedAt = time.Now()
 	}
 }
