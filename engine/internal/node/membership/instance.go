@@ -145,9 +145,13 @@ func (i *Instance) loadTokens() error {
 }
 
 // loop executes actions and sends heartbeats. It repeats a failed write with the next heartbeat.
+//
+// Gossip may bring the tombstone of the last process only after the registration, and a tombstone wins against an entry
+// of the same second. So until the first heartbeat is due, the loop checks every second that the ring has the entry.
 func (i *Instance) loop(ctx context.Context) {
-	timer := time.NewTimer(0)
+	began, timer, check := time.Now(), time.NewTimer(0), time.NewTicker(time.Second)
 	defer timer.Stop()
+	defer check.Stop()
 	for {
 		select {
 		case <-ctx.Done():
@@ -156,6 +160,12 @@ func (i *Instance) loop(ctx context.Context) {
 			r.done <- i.apply(ctx, r.action)
 		case <-i.newMarks:
 			timer.Reset(0)
+		case <-check.C:
+			if time.Since(began) >= i.cfg.HeartbeatPeriod {
+				check.Stop()
+			} else if _, ok := i.Ring().InstanceByID(i.cfg.ID); !ok && i.state.Load().heartbeat != 0 {
+				timer.Reset(0)
+			}
 		case <-timer.C:
 			err := i.apply(ctx, tick{})
 			if err != nil && ctx.Err() == nil {
