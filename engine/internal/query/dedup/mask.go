@@ -1,16 +1,14 @@
 package dedup
 
 import (
-	"cmp"
 	"context"
-	"math"
 	"slices"
-	"sort"
 	"strconv"
 
 	"github.com/cespare/xxhash/v2"
 
 	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/engine/internal/support/tokenset"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 )
@@ -74,17 +72,7 @@ func newTokenSet(ranges []ring.TokenRange) tokenSet {
 	if ranges == nil {
 		return nil
 	}
-	sorted := slices.Clone(ranges)
-	slices.SortFunc(sorted, func(a, b ring.TokenRange) int { return cmp.Compare(a.First, b.First) })
-	set := tokenSet{}
-	for _, r := range sorted {
-		if n := len(set); n > 0 && uint64(r.First) <= uint64(set[n-1].Last)+1 {
-			set[n-1].Last = max(set[n-1].Last, r.Last)
-		} else if r.First <= r.Last {
-			set = append(set, r)
-		}
-	}
-	return set
+	return append(tokenSet{}, tokenset.Of(ranges)...)
 }
 
 // key identifies the set in a cache.
@@ -96,15 +84,12 @@ func (s tokenSet) key() string {
 	return strconv.FormatUint(xxhash.Sum64(appendWords(nil, words)), 16)
 }
 
-func (s tokenSet) has(token uint32) bool {
-	i := sort.Search(len(s), func(i int) bool { return s[i].Last >= token })
-	return i < len(s) && s[i].First <= token
-}
+func (s tokenSet) has(token uint32) bool { return tokenset.Has(s, token) }
 
 // HasToken returns a function that reports whether one of the ranges has a token.
 func HasToken(ranges []ring.TokenRange) func(token uint32) bool { return newTokenSet(ranges).has }
 
 // HasAllTokens reports whether the ranges leave out no token; nil stands for all.
 func HasAllTokens(ranges []ring.TokenRange) bool {
-	return ranges == nil || slices.Equal(newTokenSet(ranges), tokenSet{{Last: math.MaxUint32}})
+	return slices.Equal(tokenset.Of(ranges), tokenset.Of(nil))
 }

@@ -58,10 +58,15 @@ func (d *decline) covers(view uint64, keys ring.TokenRange) bool {
 // long as a replica copies.
 const declinedFor = 5 * time.Second
 
-// declines remembers the latest declines. The zero value is empty. Safe for concurrent use.
+// declines remembers the latest declines. Safe for concurrent use.
 type declines struct {
-	mu       sync.Mutex
-	byTenant map[string]map[ReplicaKey]datedExclusion
+	mu sync.Mutex
+	of map[decliner]datedExclusion
+}
+
+type decliner struct {
+	ReplicaKey
+	tenant string
 }
 
 type datedExclusion struct {
@@ -74,16 +79,9 @@ func (d *declines) note(tenantID string, excluded Excluded, now time.Time) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for key, x := range excluded {
-		if x.declined == nil {
-			continue
+		if x.declined != nil {
+			d.of[decliner{key, tenantID}] = datedExclusion{x, now}
 		}
-		if d.byTenant == nil {
-			d.byTenant = map[string]map[ReplicaKey]datedExclusion{}
-		}
-		if d.byTenant[tenantID] == nil {
-			d.byTenant[tenantID] = map[ReplicaKey]datedExclusion{}
-		}
-		d.byTenant[tenantID][key] = datedExclusion{x, now}
 	}
 }
 
@@ -91,16 +89,13 @@ func (d *declines) note(tenantID string, excluded Excluded, now time.Time) {
 func (d *declines) with(tenantID string, excluded Excluded, now time.Time) Excluded {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	maps.DeleteFunc(d.byTenant, func(_ string, all map[ReplicaKey]datedExclusion) bool {
-		maps.DeleteFunc(all, func(_ ReplicaKey, x datedExclusion) bool { return now.Sub(x.at) > declinedFor })
-		return len(all) == 0
-	})
-	if d.byTenant[tenantID] == nil {
-		return excluded
-	}
 	out := Excluded{}
-	for key, x := range d.byTenant[tenantID] {
-		out[key] = x.Exclusion
+	for key, x := range d.of {
+		if now.Sub(x.at) > declinedFor {
+			delete(d.of, key)
+		} else if key.tenant == tenantID {
+			out[key.ReplicaKey] = x.Exclusion
+		}
 	}
 	maps.Copy(out, excluded)
 	return out

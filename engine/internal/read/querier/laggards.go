@@ -80,10 +80,11 @@ func (l *laggards) slow(now time.Time) Excluded {
 // plan plans a request without the excluded replicas. It also avoids those that have declined lately, and the slow ones
 // if that leaves no gap.
 func (q *Querier) plan(req *query.Request, excluded Excluded) Plan {
-	if req.CountOnce() {
-		excluded = q.declines.with(req.Tenant, excluded, time.Now())
+	if !req.CountOnce() {
+		return q.planner.Plan(req, excluded)
 	}
-	if without := q.laggards.slow(time.Now()); len(without) > 0 && req.CountOnce() {
+	excluded = q.declines.with(req.Tenant, excluded, time.Now())
+	if without := q.laggards.slow(time.Now()); len(without) > 0 {
 		for key, x := range excluded {
 			if x.declined == nil || !without[key].Failed {
 				without[key] = x

@@ -8,6 +8,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/node/peer"
 	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/engine/internal/support/gap"
+	"github.com/ringctl/ringctl/engine/internal/support/tokenset"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
@@ -89,12 +90,7 @@ func (r *placed) divideTokens(p *Plan, template Replica, excluded Excluded, now 
 		if declined(to) {
 			p.Replicas[n].MayDecline = false
 		}
-		share := &p.Replicas[n].Tokens
-		if last := len(*share) - 1; last >= 0 && (*share)[last].Last+1 == keys.First {
-			(*share)[last].Last = keys.Last
-		} else {
-			*share = append(*share, keys)
-		}
+		p.Replicas[n].Tokens = tokenset.Append(p.Replicas[n].Tokens, keys)
 	}
 	for _, n := range shares {
 		p.Replicas[n].share = p.Replicas[n].Tokens

@@ -62,7 +62,7 @@ type Querier struct {
 func New(cfg Config, planner Planner, blocks executor.Blocks, replicas Replicas) *Querier {
 	return &Querier{
 		cfg: cfg, planner: planner, blocks: blocks, replicas: replicas, slots: newSlots(cfg.Concurrent, cfg.PerTenant),
-		laggards: &laggards{last: map[ReplicaKey]lag{}}, declines: new(declines),
+		laggards: &laggards{last: map[ReplicaKey]lag{}}, declines: &declines{of: map[decliner]datedExclusion{}},
 	}
 }
 

@@ -7,7 +7,6 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/node/peer"
 	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/engine/internal/query/dedup"
-	"github.com/ringctl/ringctl/engine/internal/support/gap"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 )
@@ -46,14 +45,9 @@ func (r *round) joinSplitTraces(ctx context.Context, replicas []Replica, respons
 		}
 	}
 	for i, response := range r.queryAll(ctx, replicas, joins) {
-		if !joins(i) {
-			continue
+		if joins(i) {
+			responses[i] = response
 		}
-		if response != nil && response.Split == nil {
-			r.miss([]gap.Gap{gap.New(gap.Inconsistent, "traces that continued on another write_path: %s runs an older "+
-				"release, which cannot join their parts", replicas[i].ID)})
-		}
-		responses[i] = response
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/storage/recent"
+	"github.com/ringctl/ringctl/engine/internal/support/tokenset"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/internal/testing/testsize"
@@ -67,7 +68,7 @@ func (p *slowPush) store(id trace.ID) []recent.Arrival {
 
 func (p *slowPush) compare() {
 	p.t.Helper()
-	p.must(p.a.confirmPatiently(p.t.Context(), &confirmation{tenant: "t", wanted: requested(nil), needsAll: true}))
+	p.must(p.a.confirmPatiently(p.t.Context(), &confirmation{tenant: "t", wanted: tokenset.Of(nil), needsAll: true}))
 }
 
 func (p *slowPush) cut()         { p.t.Helper(); p.must(p.b.store.CutAll(p.t.Context())) }

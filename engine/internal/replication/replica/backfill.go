@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
+	"github.com/ringctl/ringctl/engine/internal/support/tokenset"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
@@ -49,20 +50,20 @@ func (c *core) owed(l *link, tenantID string) owing {
 	}
 	tokens := c.share.of(tenantID)
 	if c.placed.shardSize(tenantID) == 0 { // the ring does not show which tokens of a shard are new
-		tokens = intersect(tokens, l.debt.gained)
+		tokens = tokenset.Intersect(tokens, l.debt.gained)
 	}
-	tokens = subtract(tokens, l.debt.done[tenantID])
+	tokens = tokenset.Subtract(tokens, l.debt.done[tenantID])
 	if l.debt.from == nil || len(tokens) == 0 {
 		return owing{old: tokens}
 	}
-	old := subtract(tokens, l.debt.from.share.formerOf(tenantID, c.share))
-	return owing{subtract(tokens, old), old}
+	old := tokenset.Subtract(tokens, l.debt.from.share.formerOf(tenantID, c.share))
+	return owing{tokenset.Subtract(tokens, old), old}
 }
 
 // owes reports whether the debt of a link has any of some tokens of a tenant.
 func (c *core) owes(l *link, tenantID string, tokens []ring.TokenRange) bool {
 	o := c.owed(l, tenantID)
-	return len(intersect(o.recent, tokens)) > 0 || len(intersect(o.old, tokens)) > 0
+	return len(tokenset.Intersect(o.recent, tokens)) > 0 || len(tokenset.Intersect(o.old, tokens)) > 0
 }
 
 // backfill pays the debt of a link. A link has one backfill at a time. Exchanges go on meanwhile, so that queries for

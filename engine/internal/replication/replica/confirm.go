@@ -10,6 +10,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/node/peer"
 	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/engine/internal/support/gap"
+	"github.com/ringctl/ringctl/engine/internal/support/tokenset"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/support/clock"
 )
@@ -53,7 +54,7 @@ func (r *Reconciler) missingPushes(ctx context.Context, q *query.Request) (heard
 		return nil, nil
 	}
 	tokens, _ := q.Tokens()
-	f := &confirmation{tenant: q.Tenant, wanted: requested(tokens), mayDecline: q.MayDecline}
+	f := &confirmation{tenant: q.Tenant, wanted: tokenset.Of(tokens), mayDecline: q.MayDecline}
 	f.needsAll = q.Placement != nil && q.Placement.NeedsAll
 	err := r.confirmPatiently(ctx, f)
 	return f.heard, r.explainShard(q, err)
@@ -118,7 +119,7 @@ func (r *Reconciler) refuseForCopy(f *confirmation, err error) error {
 		return err
 	}
 	if f.mayDecline {
-		return decline(err, requested(nil))
+		return decline(err, tokenset.Of(nil))
 	}
 	r.m.unconfirmed.Inc()
 	r.repairs.skipRests(r.cfg.Now())
@@ -138,7 +139,7 @@ func (r *Reconciler) begin(f *confirmation) (now time.Time, _ error) {
 	c := r.core
 	f.epoch = c.epoch
 	if f.mayDecline && r.checkStart(now) != nil { // its caches are empty too
-		return now, decline(errStarting, requested(nil))
+		return now, decline(errStarting, tokenset.Of(nil))
 	}
 	var lacks []ring.TokenRange
 	waits := c.awaitsReturn(now)
@@ -149,13 +150,13 @@ func (r *Reconciler) begin(f *confirmation) (now time.Time, _ error) {
 		switch {
 		case f.mayDecline && to.backfilling.isLong(now):
 			o := c.owed(to.link, f.tenant)
-			lacks = merge(lacks, merge(o.old, o.recent))
+			lacks = tokenset.Union(lacks, tokenset.Union(o.old, o.recent))
 		case (waits || f.mayDecline) && to.link.debt.from != nil:
-			lacks = merge(lacks, c.owed(to.link, f.tenant).old)
+			lacks = tokenset.Union(lacks, c.owed(to.link, f.tenant).old)
 		}
 	}
 	switch {
-	case len(intersect(lacks, f.wanted)) == 0:
+	case len(tokenset.Intersect(lacks, f.wanted)) == 0:
 	case f.mayDecline:
 		return now, decline(errNewOwner, lacks)
 	default:

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/ringctl/ringctl/engine/internal/support/tokenset"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
@@ -112,7 +113,7 @@ func (c *core) beginEpoch(newShards bool, now time.Time) {
 	c.epoch++
 	gained := c.share.tokens
 	if !newShards {
-		gained = subtract(gained, before.tokens)
+		gained = tokenset.Subtract(gained, before.tokens)
 	}
 	keeps := func(tenantID string) bool { return !newShards && c.placed.shardSize(tenantID) == 0 }
 	for _, l := range c.links {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
+	"github.com/ringctl/ringctl/engine/internal/support/tokenset"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
@@ -50,7 +51,7 @@ func (s scopes) suffices(x *scope) bool {
 	}
 	has, known := s.known[x]
 	if !known {
-		has = includes(x.tokens, s.wanted)
+		has = tokenset.Includes(x.tokens, s.wanted)
 		s.known[x] = has
 	}
 	return has
@@ -92,10 +93,10 @@ func (c *core) coverMerged(tenantID string, id block.ID, inputs, own []block.ID,
 		case slices.Contains(own, input), x == common:
 		case x == nil: // it has just expired
 			return
-		case common == nil || includes(common.tokens, x.tokens):
+		case common == nil || tokenset.Includes(common.tokens, x.tokens):
 			common = x
-		case !includes(x.tokens, common.tokens):
-			common = &scope{intersect(x.tokens, common.tokens)}
+		case !tokenset.Includes(x.tokens, common.tokens):
+			common = &scope{tokenset.Intersect(x.tokens, common.tokens)}
 		}
 	}
 	c.coverFor(cmp.Or(common, c.share.scopeOf(tenantID)), tenantID, []block.ID{id}, now)
@@ -108,7 +109,7 @@ func (r *Reconciler) ownInstead(q *query.Request, isOwn func(block.ID) bool) (re
 		return q.RecentBlocks
 	}
 	tokens, _ := q.Tokens()
-	wanted := newScopes(requested(tokens))
+	wanted := newScopes(tokenset.Of(tokens))
 	for _, id := range q.RecentBlocks {
 		r.mu.Lock()
 		own := r.core.uncovered(q.Tenant, q.Inputs[id], wanted)

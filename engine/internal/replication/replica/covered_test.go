@@ -21,6 +21,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
 	"github.com/ringctl/ringctl/engine/internal/storage/catalog"
 	"github.com/ringctl/ringctl/engine/internal/storage/recent"
+	"github.com/ringctl/ringctl/engine/internal/support/tokenset"
 	"github.com/ringctl/ringctl/engine/internal/upkeep/compactor"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/spans/trace"
@@ -208,7 +209,7 @@ func TestOwnBlocksCountLikeTheListedOnes(t *testing.T) {
 				}
 				owned, want := ownedBy(r.cfg.ID, c.current()), 0
 				for _, id := range traces {
-					if has(owned, trace.Token("t", id)) {
+					if tokenset.Has(owned, trace.Token("t", id)) {
 						want += 2
 					}
 				}

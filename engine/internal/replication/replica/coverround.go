@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/node/peer"
+	"github.com/ringctl/ringctl/engine/internal/support/tokenset"
 	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
@@ -36,7 +37,7 @@ func (r *Reconciler) coverLargeTenants(ctx context.Context) {
 	for _, tenantID := range r.store.Tenants() {
 		if ctx.Err() == nil && r.store.SpansSince(tenantID, time.Unix(0, 0)) >= coverFrom {
 			// It may decline, so it never starts or hastens a large copy. Only the covered blocks matter, not the result.
-			_ = r.confirm(ctx, &confirmation{tenant: tenantID, wanted: requested(nil), mayDecline: true})
+			_ = r.confirm(ctx, &confirmation{tenant: tenantID, wanted: tokenset.Of(nil), mayDecline: true})
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
+	"github.com/ringctl/ringctl/engine/internal/support/tokenset"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
@@ -148,7 +149,7 @@ func (c *core) copyNextMissing(x *exchange, now time.Time) {
 	// move some of an absent instance's share. The backfill that ends the wait begins after this exchange.
 	if x.epoch == c.epoch && !l.debt.takesOld && c.letsWait(l, now) {
 		old := c.owed(l, tenantID).old
-		tokens, l.debt.leftOut = subtract(tokens, old), l.debt.leftOut || len(old) > 0
+		tokens, l.debt.leftOut = tokenset.Subtract(tokens, old), l.debt.leftOut || len(old) > 0
 	}
 	x.step, x.queue = step{kind: stepCopy, tenant: tenantID, tokens: tokens, since: l.missing[tenantID]}, x.queue[1:]
 }
@@ -221,21 +222,15 @@ func (c *core) notePlacement(x *exchange, d *peerpb.DigestResponse) {
 	}
 }
 
-// ageOf returns the nanoseconds since a time for a message, in which 0 means never.
-func ageOf(at, now time.Time) int64 {
-	if at.IsZero() {
-		return 0
-	}
-	return int64(max(now.Sub(at), 1))
-}
-
 // describe completes the response to a comparison with what the core knows, and returns the time from which the
 // digests can be compared. That is 0 if the caller places spans differently, because its sums are of other spans then.
 func (c *core) describe(req *peerpb.DigestRequest, d *peerpb.DigestResponse, now time.Time) (since int64) {
 	ours := c.placed.spread()
 	d.Owners, d.Shards, d.Placement = c.share.owners, c.placed.Shards, ours.message()
 	if req.GetWantsCompleteAge() {
-		d.CompleteAge = ageOf(c.completeUntil(now), now)
+		if until := c.completeUntil(now); !until.IsZero() { // an age of 0 means never
+			d.CompleteAge = int64(max(now.Sub(until), 1))
+		}
 	}
 	otherShards := req.GetShards() != 0 && req.GetShards() != c.placed.Shards
 	if req.GetOwners() != c.share.owners || otherShards || ours.differs(spreadOf(req.GetPlacement())) {

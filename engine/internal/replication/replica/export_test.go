@@ -7,6 +7,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/engine/internal/storage/recent"
+	"github.com/ringctl/ringctl/engine/internal/support/tokenset"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
@@ -41,7 +42,7 @@ func (r *Reconciler) ConfirmOrDecline(ctx context.Context, tenantID string) erro
 }
 
 func (r *Reconciler) confirmFor(ctx context.Context, tenantID string, tokens []ring.TokenRange, mayDecline bool) error {
-	return r.confirmPatiently(ctx, &confirmation{tenant: tenantID, wanted: requested(tokens), mayDecline: mayDecline})
+	return r.confirmPatiently(ctx, &confirmation{tenant: tenantID, wanted: tokenset.Of(tokens), mayDecline: mayDecline})
 }
 
 // Covered returns the scope of each covered block, see [coverage].

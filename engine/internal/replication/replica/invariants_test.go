@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/ringctl/ringctl/engine/internal/support/tokenset"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
@@ -56,7 +57,7 @@ func (c *core) agreedTokens(l *link, tenantID string, peer *Reconciler) []ring.T
 	tokens := ownedBy(c.id, d.placed.uncached(tenantID))
 	if l.agreement.exceptDebt { // the survey counts only if the peer has the same placement
 		owed := c.owed(l, tenantID)
-		tokens = subtract(intersect(tokens, c.share.of(tenantID)), merge(owed.old, owed.recent))
+		tokens = tokenset.Subtract(tokenset.Intersect(tokens, c.share.of(tenantID)), tokenset.Union(owed.old, owed.recent))
 	}
 	return tokens
 }

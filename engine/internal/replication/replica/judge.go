@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/ringctl/ringctl/engine/internal/support/tokenset"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 	"github.com/ringctl/ringctl/internal/support/humanize"
@@ -59,7 +60,7 @@ func (c *core) judge(f *confirmation, disk uint64) error {
 			return fmt.Errorf("it is still copying spans from %s: %w", id, err)
 		}
 	}
-	if foreign := subtract(f.wanted, c.share.of(f.tenant)); len(foreign) > 0 {
+	if foreign := tokenset.Subtract(f.wanted, c.share.of(f.tenant)); len(foreign) > 0 {
 		return fmt.Errorf("%w %d to %d with replication_factor %d and tenant_shard_size %d", errNotOwner,
 			foreign[0].First, foreign[0].Last, c.placed.ring.Config().ReplicationFactor, c.placed.shardSize(f.tenant))
 	}

@@ -3,6 +3,7 @@ package replica
 import (
 	"time"
 
+	"github.com/ringctl/ringctl/engine/internal/support/tokenset"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
@@ -108,11 +109,11 @@ func (l *link) hasDebt() bool { return l.debt.paid < l.debt.changes }
 // if keeps says that the ring shows all tokens that the tenant has gained.
 func (l *link) ownersChanged(gained []ring.TokenRange, keeps func(tenantID string) bool) {
 	d := &l.debt
-	d.gained, d.postponed = merge(d.gained, gained), false
+	d.gained, d.postponed = tokenset.Union(d.gained, gained), false
 	d.changes++
 	for tenantID, tokens := range d.done {
 		if keeps(tenantID) {
-			d.done[tenantID] = subtract(tokens, gained)
+			d.done[tenantID] = tokenset.Subtract(tokens, gained)
 		} else {
 			delete(d.done, tenantID)
 		}
@@ -136,7 +137,7 @@ func (l *link) copiedTokens(tenantID string, tokens []ring.TokenRange) {
 	if l.debt.done == nil {
 		l.debt.done = map[string][]ring.TokenRange{}
 	}
-	l.debt.done[tenantID] = merge(l.debt.done[tenantID], tokens)
+	l.debt.done[tenantID] = tokenset.Union(l.debt.done[tenantID], tokens)
 }
 
 // paidDebt notes that the peer has no earlier span of a gained token that is not here.

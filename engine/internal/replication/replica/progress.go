@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
+	"github.com/ringctl/ringctl/engine/internal/support/tokenset"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
@@ -126,7 +127,7 @@ func rangesOf(pairs [][2]uint32) []ring.TokenRange {
 	for n, p := range pairs {
 		tokens[n] = ring.TokenRange{First: p[0], Last: p[1]}
 	}
-	return merge(tokens, nil)
+	return tokenset.Union(tokens, nil)
 }
 
 // loadProgress gives the core the note of the last process, if there is one.

@@ -34,7 +34,7 @@ func (r *Reconciler) Redundancy() Redundancy {
 func percentOf(tokens []ring.TokenRange) int {
 	keys := 0.0
 	for _, r := range tokens {
-		keys += float64(r.Last-r.First) + 1
+		keys += float64(r.Keys())
 	}
 	return int(math.Ceil(100 * keys / (1 << 32)))
 }

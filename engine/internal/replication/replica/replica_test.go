@@ -2,7 +2,6 @@ package replica
 
 import (
 	"context"
-	"fmt"
 	"log/slog"
 	"testing"
 	"time"
@@ -13,6 +12,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/query/querytest"
 	"github.com/ringctl/ringctl/engine/internal/storage/recent"
 	"github.com/ringctl/ringctl/engine/internal/support/gap"
+	"github.com/ringctl/ringctl/engine/internal/support/tokenset"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 )
@@ -152,7 +152,7 @@ func TestSpansOfStaleSendersReachTheirOwner(t *testing.T) {
 	for n := range 50 {
 		id := trace.ID{byte(n), 7}
 		owner, other := "a", "b"
-		if !has(ownedBy("a", peers["a"].cfg.Placement.Ring()), trace.Token("t", id)) {
+		if !tokenset.Has(ownedBy("a", peers["a"].cfg.Placement.Ring()), trace.Token("t", id)) {
 			owner, other = "b", "a"
 		}
 		if err := peers[other].Push(t.Context(), "t", export(id, 2), time.Now(), nil); err != nil {
@@ -164,30 +164,6 @@ func TestSpansOfStaleSendersReachTheirOwner(t *testing.T) {
 	for id, spans := range want {
 		if got := count(t, peers[id]); got != spans {
 			t.Errorf("%s counts %v spans of %v", id, got, spans)
-		}
-	}
-}
-
-func TestTokenSets(t *testing.T) {
-	r := func(pairs ...uint32) (out []ring.TokenRange) {
-		for i := 0; i < len(pairs); i += 2 {
-			out = append(out, ring.TokenRange{First: pairs[i], Last: pairs[i+1]})
-		}
-		return out
-	}
-	const top = ^uint32(0)
-	for _, tt := range []struct{ a, b, union, difference []ring.TokenRange }{
-		{r(0, 9), nil, r(0, 9), r(0, 9)},
-		{r(0, 9), r(3, 5), r(0, 9), r(0, 2, 6, 9)},
-		{r(0, 9, 20, top), r(5, 25), r(0, top), r(0, 4, 26, top)},
-		{r(0, top), r(0, top), r(0, top), nil},
-		{r(5, 6), r(7, 8), r(5, 8), r(5, 6)},
-	} {
-		if got := merge(tt.a, tt.b); fmt.Sprint(got) != fmt.Sprint(tt.union) {
-			t.Errorf("merge(%v, %v) = %v", tt.a, tt.b, got)
-		}
-		if got := subtract(tt.a, tt.b); fmt.Sprint(got) != fmt.Sprint(tt.difference) {
-			t.Errorf("subtract(%v, %v) = %v", tt.a, tt.b, got)
 		}
 	}
 }

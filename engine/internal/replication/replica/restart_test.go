@@ -19,6 +19,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
 	"github.com/ringctl/ringctl/engine/internal/storage/recent"
+	"github.com/ringctl/ringctl/engine/internal/support/tokenset"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/internal/testing/testsize"
@@ -226,7 +227,7 @@ func (c *restarting) tokensOf(id string) []ring.TokenRange {
 func (c *restarting) wantAll(id string) {
 	c.t.Helper()
 	owned, want := ownedBy(id, c.shard()), 0
-	wanted := func(x trace.ID) bool { return has(owned, trace.Token("t", x)) }
+	wanted := func(x trace.ID) bool { return tokenset.Has(owned, trace.Token("t", x)) }
 	for _, x := range c.sent {
 		if wanted(x) {
 			want += spansPerTrace
@@ -355,7 +356,7 @@ func TestTheShareOfAnAbsentReplicaIsCopiedWhenItCannotWait(t *testing.T) {
 			c.load(3)
 			err := a1.confirmFor(c.t.Context(), "t", c.tokensOf("a1"), true)
 			declined, _ := errors.AsType[declinedError](err)
-			if want := subtract(requested(nil), requested(own)); fmt.Sprint(declined.tokens) != fmt.Sprint(want) {
+			if want := tokenset.Subtract(tokenset.Of(nil), tokenset.Of(own)); fmt.Sprint(declined.tokens) != fmt.Sprint(want) {
 				t.Errorf("%s: got %v with the tokens %v, want a decline of %v", name, err, declined.tokens, want)
 			}
 			if err := a1.confirmFor(c.t.Context(), "t", own, true); err != nil {
@@ -392,7 +393,7 @@ func TestCoveredBlocksOutlastARestart(t *testing.T) {
 	withRestarting(t, true, 0, func(c *restarting) {
 		c.fill(20)
 		covered := func(id string, tokens []ring.TokenRange) (n int) {
-			wanted := newScopes(requested(tokens))
+			wanted := newScopes(tokenset.Of(tokens))
 			return decide(c.process(id).Reconciler, func(core *core, _ time.Time) int {
 				for _, x := range core.covered {
 					if wanted.suffices(x.scope) {

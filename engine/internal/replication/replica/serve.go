@@ -8,6 +8,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
+	"github.com/ringctl/ringctl/engine/internal/support/tokenset"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 )
@@ -42,7 +43,7 @@ func (r *Reconciler) Keys(ctx context.Context, req *peerpb.KeysRequest) (*peerpb
 	for i := range tokens {
 		tokens[i] = ring.TokenRange{First: req.GetTokens()[2*i], Last: req.GetTokens()[2*i+1]}
 	}
-	wanted := func(id trace.ID) bool { return has(tokens, trace.Token(req.GetTenant(), id)) }
+	wanted := func(id trace.ID) bool { return tokenset.Has(tokens, trace.Token(req.GetTenant(), id)) }
 	keys, err := r.store.SpanKeys(ctx, req.GetTenant(), since, wanted, req.GetPart(), req.GetParts())
 	reply := &peerpb.KeysResponse{Keys: keys}
 	if len(keys) > 0 {
@@ -57,12 +58,8 @@ func (r *Reconciler) Spans(ctx context.Context, req *peerpb.SpansRequest) (*peer
 	if len(req.GetKeys()) > keysPerFetch {
 		return nil, status.Errorf(codes.InvalidArgument, "%d keys in one request; the maximum is %d", len(req.GetKeys()), keysPerFetch)
 	}
-	keys := make(map[uint64]struct{}, len(req.GetKeys()))
-	for _, key := range req.GetKeys() {
-		keys[key] = struct{}{}
-	}
 	since := r.digests.storedSince(req.GetTenant(), req.GetSince())
-	otlp, err := r.store.SpansWithKeys(ctx, req.GetTenant(), since, keys, bytesPerFetch)
+	otlp, err := r.store.SpansWithKeys(ctx, req.GetTenant(), since, setOf(req.GetKeys()), bytesPerFetch)
 	return &peerpb.SpansResponse{Otlp: otlp}, err
 }
 

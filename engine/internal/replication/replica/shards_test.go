@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/ringctl/ringctl/engine/internal/support/tokenset"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
@@ -36,7 +37,7 @@ func TestNewOwnersOfAShardCountEarlierSpans(t *testing.T) {
 				if err := former.Push(t.Context(), "t", export(id, 1), time.Now(), nil); err != nil {
 					t.Fatal(err)
 				}
-				if has(gained, trace.Token("t", id)) {
+				if tokenset.Has(gained, trace.Token("t", id)) {
 					want++
 				}
 			}

@@ -1,6 +1,11 @@
 package replica
 
-import "github.com/ringctl/ringctl/internal/cluster/ring"
+import (
+	"slices"
+
+	"github.com/ringctl/ringctl/engine/internal/support/tokenset"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
+)
 
 // share has the tokens that this replica owns under one placement.
 type share struct {
@@ -49,4 +54,15 @@ func (s *share) formerOf(tenantID string, present *share) []ring.TokenRange {
 		return s.tokens
 	}
 	return nil
+}
+
+// ownedBy returns the tokens that an instance owns.
+func ownedBy(id string, r *ring.Ring) []ring.TokenRange {
+	var out []ring.TokenRange
+	for keys, owners := range r.Ranges(ring.Write) {
+		if slices.ContainsFunc(owners, func(i *ring.Instance) bool { return i.ID == id }) {
+			out = tokenset.Append(out, keys)
+		}
+	}
+	return out
 }

@@ -3,10 +3,10 @@ package replica
 import (
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/ringctl/ringctl/internal/cluster/ring"
+	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 // startPatience ends the wait for readiness if no spans are found or copied for so long. The cause is then not one
@@ -58,10 +58,7 @@ func (r *Reconciler) checkStart(now time.Time) error {
 	if len(behind) == 0 || idle > startPatience || now.Sub(s.joined) > maxStart {
 		return nil
 	}
-	if len(behind) > 3 {
-		behind = append(behind[:3], fmt.Sprintf("%d more", len(behind)-3))
-	}
-	return fmt.Errorf("it is still catching up with %s; see: ringctl replicas", strings.Join(behind, ", "))
+	return fmt.Errorf("it is still catching up with %s; see: ringctl replicas", humanize.List(behind, 3))
 }
 
 // hastens reports whether the next round should come early, because a replica with few peers waits to become ready.

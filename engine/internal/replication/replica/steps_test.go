@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/query"
+	"github.com/ringctl/ringctl/engine/internal/support/tokenset"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/internal/testing/testsize"
@@ -41,7 +42,7 @@ func (m *movingRing) pushTraces(n int) {
 // confirmInSteps drives the core of a replica through a confirmation of all tokens, and calls between before each step.
 func confirmInSteps(t *testing.T, r *Replica, between func()) error {
 	conns := r.reachable()
-	f := &confirmation{tenant: "t", wanted: requested(nil), epoch: r.core.epoch, results: map[string]error{}}
+	f := &confirmation{tenant: "t", wanted: tokenset.Of(nil), epoch: r.core.epoch, results: map[string]error{}}
 	since := time.Now()
 	for _, to := range conns {
 		between()
