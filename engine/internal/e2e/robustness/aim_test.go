@@ -10,7 +10,8 @@ import (
 // Their exports have many traces, so that nearly every set of owners gets some.
 var aimedMoves = []func(*generator){
 	(*generator).missPushes, (*generator).missPushes, (*generator).missRingChange, (*generator).firstSpans,
-	(*generator).olderSnapshots, (*generator).rollOut, (*generator).stopOnBadBucket,
+	(*generator).olderSnapshots, (*generator).rollOut, (*generator).stopOnBadBucket, (*generator).foundRing,
+	(*generator).growBeyondSplit,
 }
 
 // replicasInAnyOrder returns the names of the first replicas.
@@ -110,4 +111,48 @@ func (g *generator) stopOnBadBucket() {
 	g.export("traces=60")
 	g.add("bucket %s", choose(g, bucketCrawls, bucketPicky, bucketFlaky, bucketDown))
 	g.strike(g.replicasInAnyOrder()[:1+g.IntN(g.layout.replicas)], "bucket up")
+}
+
+// firstPush takes replicas away just after the first push of a cluster, which the bucket cannot record in time.
+func (g *generator) firstPush() {
+	if g.chance(2) {
+		g.add("cut %s port=gossip", choose(g, g.allNodes()...))
+	}
+	g.add("bucket %s", choose(g, bucketCrawls, bucketDown, bucketHangs))
+	g.export("traces=60")
+	g.strike(choose(g, g.allNodes(), g.replicasInAnyOrder(), g.someNodes()), "bucket up")
+	g.add("split")
+}
+
+// foundRing starts all replicas on new disks at once, while gossip or the bucket is slow to tell of them.
+func (g *generator) foundRing() {
+	names := g.replicasInAnyOrder()
+	g.addNodes("stop", names)
+	g.addNodes("wipe", names)
+	g.add("bucket %s", choose(g, bucketUp, bucketCrawls, bucketDown))
+	g.addNodes("start", names)
+	for range 3 {
+		g.moment()
+		g.export("traces=60")
+		g.add("check")
+	}
+	g.strike(names[:1+g.IntN(len(names))], "bucket up")
+}
+
+// growBeyondSplit adds ingesters to the smaller side of a split, and sends spans to that side.
+func (g *generator) growBeyondSplit() {
+	side := []string{g.nodes[0].name, g.aReplica()}
+	for _, n := range g.nodes[g.initial:] {
+		side = append(side, n.name)
+	}
+	g.addNodes("split", side)
+	g.pause()
+	g.addNodes("start", side)
+	for range 3 {
+		g.wait(5 * time.Second)
+		g.export("traces=1 via=" + g.nodes[0].name)
+		g.add("check")
+	}
+	g.add("split")
+	g.pause()
 }

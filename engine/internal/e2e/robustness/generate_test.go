@@ -54,6 +54,9 @@ func generate(seed uint64) history {
 	if g.layout.kafka {
 		moves = append(moves, kafkaTheme...)
 	}
+	if g.layout.replicas > 1 && g.chance(5) {
+		g.firstPush()
+	}
 	g.sendSpans()
 	for range 4 + g.IntN(8) {
 		if g.chance(2) {

@@ -39,7 +39,7 @@ type witness struct {
 func (r *Register) witnesses(v View) (all []witness) {
 	now := time.Now()
 	for _, d := range r.look(v) {
-		if !d.InRing && d.State == ringapi.HolderHolds && ringapi.HolderIsOpen(&d.Holder) {
+		if !d.InRing && isOpen(&d.Holder) {
 			all = append(all, witness{disk: d.Disk, ring: d.Ring, addr: r.records[d.Disk].Addr})
 		}
 	}
@@ -67,6 +67,12 @@ func (responded responses) lead(witnesses []witness, ringName string) (n, of int
 		}
 	}
 	return n, of
+}
+
+// areMost reports whether more than half of the witnesses of a ring have responded, or the ring has none.
+func (responded responses) areMost(witnesses []witness, ringName string) bool {
+	n, of := responded.lead(witnesses, ringName)
+	return n > 0 || of == 0
 }
 
 // areHalf reports whether at least half of the witnesses of a ring have responded.
@@ -105,10 +111,10 @@ func (r *Register) poll(
 }
 
 // pollAll gives all witnesses a moment to respond.
-func (r *Register) pollAll(ctx context.Context, witnesses []witness, news []entry) {
+func (r *Register) pollAll(ctx context.Context, witnesses []witness, news []entry) responses {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	r.poll(ctx, witnesses, news, func(responses) bool { return false })
+	return r.poll(ctx, witnesses, news, func(responses) bool { return false })
 }
 
 // exchange makes this process and the one at an address know the same records. It returns those of the expected
@@ -250,7 +256,7 @@ func (r *Register) digest() (sum uint64) {
 
 func digestOf(h *ringapi.Holder) uint64 {
 	version := h.Version
-	if h.State == ringapi.HolderHolds && ringapi.HolderIsOpen(h) {
+	if isOpen(h) {
 		version = 0
 	}
 	return xxhash.Sum64String(fmt.Sprint(h.Disk, " ", version, h.State, h.Copies, h.ZoneAware))
@@ -260,6 +266,9 @@ func digestOf(h *ringapi.Holder) uint64 {
 //
 // Half of the witnesses of each ring must respond, also of those of which the responses tell. The bucket can stand in
 // only for witnesses without an open record, because a replica also fences a record while the bucket is down.
+//
+// The bucket must be read too unless a witness has responded and all open disks serve. Otherwise a replica may have
+// fenced its record through the bucket, as the first one of a cluster or beyond a split of the network.
 func (r *Register) Ask(ctx context.Context) error {
 	v, responded := r.cfg.View(), responses{}
 	var witnesses []witness
@@ -269,11 +278,6 @@ func (r *Register) Ask(ctx context.Context) error {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if time.Since(r.unusedAt) < returnWait && r.failure == nil { // the first witnesses may not know each other yet
-		r.mu.Unlock()
-		r.readBriefly(ctx)
-		r.mu.Lock()
-	}
 	for {
 		asked := witnesses
 		witnesses = r.witnesses(v)
@@ -295,12 +299,12 @@ func (r *Register) Ask(ctx context.Context) error {
 		r.pollAll(ctx, unknown, nil)
 		r.mu.Lock()
 	}
-	failure := r.failure
-	// The replicas of a new cluster may have left together, just after its first push.
-	areGone := len(witnesses) == 0 && len(r.records) > 0 && r.isUnused()
-	if areHalf(nil) && !r.readAt.IsZero() && !areGone {
+	isAway := func(d census.Disk) bool { return !d.Serves && isOpen(&d.Holder) }
+	hasWitness := slices.Contains(slices.Collect(maps.Values(responded)), true)
+	if areHalf(nil) && hasWitness && !r.readAt.IsZero() && !slices.ContainsFunc(r.look(v), isAway) {
 		return nil
 	}
+	failure := r.failure
 	if failure == nil {
 		r.mu.Unlock()
 		failure = r.read(ctx)
@@ -311,7 +315,7 @@ func (r *Register) Ask(ctx context.Context) error {
 	}
 	witnesses = r.witnesses(v)
 	silent := slices.DeleteFunc(r.look(v), func(d census.Disk) bool {
-		isSilent := func(w witness) bool { return w.disk == d.Disk && !responded[w] }
+		isSilent := func(w witness) bool { _, ok := responded[w]; return w.disk == d.Disk && !ok }
 		return d.State != ringapi.HolderHolds || d.InKafka || responded.areHalf(witnesses, d.Ring) ||
 			!slices.ContainsFunc(witnesses, isSilent)
 	})

@@ -2,6 +2,8 @@ package register
 
 import (
 	"context"
+	"maps"
+	"slices"
 	"time"
 
 	"google.golang.org/grpc/codes"
@@ -15,10 +17,20 @@ import (
 // that may have acknowledged a span, and how many of them it may do without.
 
 var errUnfenced = status.Error(codes.Unavailable,
-	"it cannot tell the other replicas that it takes spans; see: ringctl status")
+	"it can tell neither most replicas nor the bucket that it takes spans; see: ringctl status")
 
-// Admit returns nil when a stored push with a spread may be acknowledged. That takes calls only for the first push of
-// a cluster, and for a push with fewer copies than all before it.
+// Refusal returns an error while Admit would refuse every push. One failed fence may only have met a change of the ring.
+func (o *Own) Refusal() error {
+	o.r.mu.Lock()
+	defer o.r.mu.Unlock()
+	if o.failures > 1 && o.fenced.Copies == 0 && isOpen(&o.record) {
+		return errUnfenced
+	}
+	return nil
+}
+
+// Admit returns nil when a stored push with a spread may be acknowledged. That takes calls only just after a
+// start, and for a push with fewer copies than all before it.
 func (o *Own) Admit(ctx context.Context, s ringapi.Spread) error {
 	r := o.r
 	r.mu.Lock()
@@ -31,13 +43,13 @@ func (o *Own) Admit(ctx context.Context, s ringapi.Spread) error {
 			o.weakAt = time.Now()
 		}
 		h := o.record
-		isOpen := h.State == ringapi.HolderHolds && ringapi.HolderIsOpen(&h) && s.Copies > 0
-		if isOpen && !s.Has(ringapi.SpreadOf(&h)) {
+		takes := isOpen(&h) && s.Copies > 0
+		if takes && !s.Has(ringapi.SpreadOf(&h)) {
 			weakest := s.Weakest(ringapi.SpreadOf(&h))
 			h.Copies, h.ZoneAware = weakest.Copies, weakest.ZoneAware
 			o.change(h)
 		}
-		if isOpen && o.fenced.Copies > 0 && s.Has(o.fenced) && r.records[h.Disk].Holder == o.record {
+		if takes && o.fenced.Copies > 0 && s.Has(o.fenced) && r.records[h.Disk].Holder == o.record {
 			return nil
 		}
 		nudge(o.wake)
@@ -52,59 +64,63 @@ func (o *Own) Admit(ctx context.Context, s ringapi.Spread) error {
 // More than half of them must note it. If so many are down, the bucket must have the record, since a query then reads
 // the bucket. Most of the healthy witnesses must still be told, because a query may reach them although this process
 // does not.
+//
+// Disks that find no majority may not know each other, as when they found their ring together. So each reads the bucket
+// after writing to it: of any two, at least one finds the other, and tells it. If the bucket is down, a disk without any
+// witness still fences its record, since a query without a witness then fails.
 func (o *Own) fence(ctx context.Context) {
 	r := o.r
 	r.mu.Lock()
 	h := o.record
-	if h.State != ringapi.HolderHolds || h.InKafka || o.fenced == ringapi.SpreadOf(&h) {
+	wasFenced := o.fenced == ringapi.SpreadOf(&h)
+	if !isOpen(&h) || (wasFenced && !o.isJoining()) {
 		r.mu.Unlock()
 		return
 	}
 	news := []entry{r.records[h.Disk].entry}
 	r.mu.Unlock()
-	witnesses := o.witnesses()
-	mostOf := func(responded responses, onlyHealthy bool) bool {
-		var counted []witness
-		for _, w := range witnesses {
-			if w.isHealthy || !onlyHealthy {
-				counted = append(counted, w)
-			}
-		}
-		n, of := responded.lead(counted, h.Ring)
-		return n > 0 || of == 0
-	}
-	isMajority := func(responded responses) bool { return mostOf(responded, false) }
 	stored := make(chan error, 1)
 	go func() { stored <- r.writeDue(context.WithoutCancel(ctx), false) }()
-	responded := r.poll(ctx, witnesses, news, isMajority)
-	r.saveFile()
-	witnesses = o.witnesses() // with the disks of which the responses have told
-	isFenced := isMajority(responded)
+	witnesses := o.witnesses()
+	responded := r.poll(ctx, witnesses, news, func(responded responses) bool {
+		n, _ := responded.lead(witnesses, h.Ring)
+		return n > 0
+	})
 	var impatient <-chan time.Time
-	if isFenced { // the bucket only matters if all these witnesses lose their disks
-		impatient = time.After(patience / 2)
+	if n, _ := responded.lead(o.witnesses(), h.Ring); n > 0 || wasFenced { // with the disks of which they have told
+		impatient = time.After(patience / 2) // the bucket only matters if all these witnesses lose their disks
 	}
+	hasBucket := false
 	select {
 	case err := <-stored:
-		isFenced = isFenced || (err == nil && mostOf(responded, true))
+		if impatient == nil {
+			hasBucket = err == nil && r.read(ctx) == nil
+			maps.Copy(responded, r.pollAll(ctx, o.witnesses(), news))
+		}
 	case <-impatient:
 	case <-ctx.Done():
 	}
+	r.saveFile()
+	witnesses = o.witnesses()
+	isMajority := responded.areMost(witnesses, h.Ring)
+	healthy := slices.DeleteFunc(witnesses, func(w witness) bool { return !w.isHealthy })
+	isFenced := ctx.Err() == nil && (isMajority || (hasBucket && responded.areMost(healthy, h.Ring)))
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	o.failures++
 	if now := &o.record; isFenced && now.Disk == h.Disk && ringapi.HolderIsOpen(now) &&
 		ringapi.SpreadOf(&h).Has(ringapi.SpreadOf(now)) {
-		o.fenced, o.isWitness = ringapi.SpreadOf(&h), true
+		o.fenced, o.isWitness, o.failures = ringapi.SpreadOf(&h), o.isWitness || isMajority, 0
 		r.announce()
 	}
 }
 
-// isJoining reports whether the disk may not know the records that were fenced before it came. It learns them when it
-// fences its own record. The caller holds mu.
+// isJoining reports whether the disk may not know the records that were fenced before it came. It learns them when
+// most witnesses note its own record; the bucket may lack some. The caller holds mu.
 func (o *Own) isJoining() bool { return o.id.isNew && !o.isWitness && !o.record.InKafka }
 
-// handOver writes the records that the bucket lacks, before the own record ends. This replica may be the only witness
-// of a record that a query would ask, and a query that has read its last record asks it no more.
+// handOver writes the records that the bucket lacks, before this replica closes its own record or another one. That disk
+// may be the only witness that a query knows, and a query that has read its last record asks it no more.
 func (o *Own) handOver(ctx context.Context) {
 	r := o.r
 	r.mu.Lock()

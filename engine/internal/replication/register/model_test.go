@@ -13,12 +13,14 @@ import (
 
 // This file has a model of the design, and explores all its interleavings. It shares only the rule with the product.
 //
-// A ring has three members, and a fourth disk may join. Two distributors each send one span to any replicas, as they
-// would with any view of the ring: to a quorum of two or, under a lower replication factor, to
-// one. Disks die at any moment. Every message and every write to the bucket may be delayed for ever, which is also
-// how the bucket fails. A query may come in any state, and hear any of the living disks.
+// A ring has three members, and a fourth disk may join. Or the disks found the ring, and each begins with only its own
+// record. Two distributors each send one span to any replicas, as they would with any view of the ring: to a quorum of
+// two or, under a lower replication factor, to one. Disks die at any moment. Every message and every write to the bucket
+// may be delayed for ever, which is also how the bucket fails. A query may come in any state, and hear any of the living
+// disks.
 //
-// The model assumes that the ring shows a disk as healthy for as long as it lives, and that it loses no living disk.
+// The model assumes that the ring loses no living disk, and shows it as healthy unless the network is split. Both sides
+// of a split show each other as unhealthy.
 
 const (
 	modelDisks = 4
@@ -55,6 +57,10 @@ type world struct {
 	spans    [modelDisks]set
 	uploaded set
 	stopped  set // in good order
+	isNew    set // is no witness yet
+	hasRead  set // the bucket, after writing its own record
+	// met has the disks that have responded to each founder as witnesses.
+	met [modelDisks]set
 
 	sentTo, storedBy [2]set // for each span
 	acked            set
@@ -69,10 +75,14 @@ type design struct {
 	fence, evidence, ask bool
 	trustsBucket         bool // a query takes the bucket in place of any witnesses
 	hurries              bool // the members do not wait for the exports in progress
-	staysSilent          bool // a disk that stops does not pass on its records
+	staysSilent          bool // a disk closes a record without passing on the others
+	skipsBucket          bool // a query is content with half of the witnesses, even if a disk is away or it finds none
+	foundsBlindly        bool // a disk that finds no majority does not read the bucket
+	vouchesEarly         bool // a new disk becomes a witness although only the bucket has fenced its record
 	// These bound the model.
-	joins, weakens bool
-	deaths, spans  int
+	joins, weakens, founds bool
+	deaths, spans          int
+	cutOff                 set // one side of a split
 }
 
 // label describes a step by a format and its two arguments.
@@ -100,18 +110,21 @@ func (w *world) owners() set {
 	return w.alive
 }
 
-// joining returns the last disk while it lives and has not fenced its record.
-func (w *world) joining() set {
-	if last := modelDisks - 1; w.fenced[last] == unknown {
-		return w.alive & (1 << last)
+// joining returns the living disks that are no witnesses yet.
+func (w *world) joining() set { return w.alive & w.isNew }
+
+// sideOf returns the disks that the ring of a disk may show as healthy.
+func (m design) sideOf(d int) set {
+	if m.cutOff.has(d) {
+		return m.cutOff
 	}
-	return 0
+	return ^m.cutOff
 }
 
 // changed returns the disks whose records are not those of the start.
-func (w *world) changed() (all set) {
+func (m design) changed(w *world) (all set) {
 	for d := range modelDisks {
-		if v := w.knows[d][d]; v > twoCopies || (v == twoCopies && d == modelDisks-1) {
+		if v := w.knows[d][d]; v > twoCopies || (v == twoCopies && (d == modelDisks-1 || m.founds)) {
 			all |= 1 << d
 		}
 	}
@@ -166,7 +179,7 @@ func (m design) writes(w *world, add adder) {
 		}
 	}
 	for d := range modelDisks {
-		if w.alive.has(d) && w.isOpen(d) && w.fenced[d] != w.knows[d][d] {
+		if w.alive.has(d) && w.isOpen(d) && (w.fenced[d] != w.knows[d][d] || w.isNew.has(d)) {
 			m.fencing(w, d, add)
 		}
 	}
@@ -183,19 +196,44 @@ func (w *world) store(span, d int) {
 	}
 }
 
-func (design) fencing(w *world, d int, add adder) {
+func (m design) fencing(w *world, d int, add adder) {
 	record, witnesses, noted := w.knows[d][d], witnessesOf(w.knows[d]), set(0)
 	for other := range modelDisks + 1 {
 		if w.knows[other][d] >= record {
 			noted |= 1 << other
-		} else if other == bucketAt || w.alive.has(other) {
-			add(func(w *world) { w.exchange(d, other) }, "disk %d tells %d its record", d, other)
+		}
+		if (!noted.has(other) || m.founds) && (other == bucketAt || w.alive.has(other)) {
+			add(func(w *world) {
+				w.exchange(d, other)
+				if m.founds && other != bucketAt {
+					w.met[d] |= 1 << other &^ w.isNew
+				}
+			}, "disk %d tells %d its record", d, other)
 		}
 	}
-	witnesses &^= w.joining() & noted
-	mostOf := func(all set) bool { return all == 0 || 2*(all&noted).size() > all.size() }
-	if mostOf(witnesses) || (noted.has(bucketAt) && mostOf(witnesses&w.alive)) {
-		add(func(w *world) { w.fenced[d] = record }, "the record of disk %d is fenced", d)
+	if m.founds && noted.has(bucketAt) && w.isNew.has(d) {
+		add(func(w *world) {
+			for of, v := range w.knows[bucketAt] {
+				w.knows[d][of] = max(w.knows[d][of], v)
+			}
+			w.hasRead |= 1 << d
+		}, "disk %d reads the bucket", d)
+	}
+	witnesses &^= w.isNew & noted
+	if m.founds {
+		noted &= w.met[d] | 1<<bucketAt
+	}
+	mostOf := func(all set) bool { return 2*(all&noted).size() > all.size() }
+	healthy := witnesses & w.alive & m.sideOf(d)
+	hasBucket := noted.has(bucketAt) && (w.hasRead.has(d) || !m.founds || m.foundsBlindly)
+	isMajority := mostOf(witnesses) || (witnesses == 0 && hasBucket)
+	if isMajority || (hasBucket && (healthy == 0 || mostOf(healthy))) {
+		add(func(w *world) {
+			w.fenced[d] = record
+			if isMajority || m.vouchesEarly {
+				w.isNew, w.hasRead, w.met[d] = w.isNew&^(1<<d), w.hasRead&^(1<<d), 0
+			}
+		}, "the record of disk %d is fenced", d)
 	}
 }
 
@@ -215,7 +253,7 @@ func (m design) changes(w *world, add adder) {
 		started++
 	} else if m.joins {
 		add(func(w *world) {
-			w.knows[last] = w.knows[bucketAt]
+			w.knows[last], w.isNew = w.knows[bucketAt], w.isNew|1<<last
 			w.alive, w.knows[last][last], w.collects, w.copiedBy = w.alive|1<<last, twoCopies, false, 0
 		}, "disk %d joins", last)
 	}
@@ -234,13 +272,18 @@ func (m design) changes(w *world, add adder) {
 			dies(w)
 			w.uploaded, w.knows[d][d] = w.uploaded|w.spans[d], closed
 			w.spans[d] = 0
-			for of := 0; of < modelDisks && !m.staysSilent; of++ {
-				w.knows[bucketAt][of] = max(w.knows[bucketAt][of], w.knows[d][of])
-			}
+			m.handOver(w, d)
 			w.stopped |= 1 << d
 			w.knows[d] = w.knows[bucketAt] // what a query learns together with its last record
 			w.knows[d][d] = closed
 		}, "disk %d uploads its spans and its records, and stops", d)
+	}
+}
+
+// handOver gives the bucket the records that a disk knows.
+func (m design) handOver(w *world, d int) {
+	for of := 0; of < modelDisks && !m.staysSilent; of++ {
+		w.knows[bucketAt][of] = max(w.knows[bucketAt][of], w.knows[d][of])
 	}
 }
 
@@ -284,6 +327,7 @@ func (m design) settling(w *world, add adder) {
 						w.exchange(bits.TrailingZeros8(uint8(w.alive)), other)
 					}
 				}
+				m.handOver(w, bits.TrailingZeros8(uint8(w.alive)))
 			}, "the record of disk %d is closed", d)
 		}
 	}
@@ -320,9 +364,9 @@ func needs(records [modelDisks]version, unheard set) (needed set) {
 
 // wrongQuery describes a query that is not marked and lacks an acknowledged span, or returns "".
 //
-// A querier knows the first three members. It asks half of them, or else the bucket.
-// It may also know the latest record
-// of any disk, which hurts if that record claims more. A query that takes time only finds more spans than this one.
+// A querier knows the first three members, unless they found the ring. It asks half of the witnesses, and reads the
+// bucket if a disk is away. It may also know the latest record of any disk, which hurts if that record claims more. A
+// query that takes time only finds more spans than this one.
 func (m design) wrongQuery(w *world) string {
 	for heard := set(0); w.acked != 0 && heard < 1<<modelDisks; heard++ {
 		found := w.uploaded
@@ -336,7 +380,7 @@ func (m design) wrongQuery(w *world) string {
 		}
 		for asked := range set(1 << modelDisks) {
 			for current := set(0); asked&^w.alive == 0 && current < 1<<modelDisks; current++ {
-				if current&^w.changed() != 0 {
+				if current&^m.changed(w) != 0 {
 					continue
 				}
 				if records, ok := m.recordsOfQuery(w, asked, current); ok && needs(records, ^heard) == 0 {
@@ -349,7 +393,10 @@ func (m design) wrongQuery(w *world) string {
 }
 
 func (m design) recordsOfQuery(w *world, asked, current set) (_ [modelDisks]version, ok bool) {
-	records := [modelDisks]version{twoCopies, twoCopies, twoCopies}
+	var records [modelDisks]version
+	if !m.founds {
+		records = [modelDisks]version{twoCopies, twoCopies, twoCopies}
+	}
 	for d := range records {
 		if current.has(d) {
 			records[d] = max(records[d], w.knows[d][d])
@@ -372,7 +419,8 @@ func (m design) recordsOfQuery(w *world, asked, current set) (_ [modelDisks]vers
 			learn(from)
 		}
 	}
-	if !areHalf() {
+	away := witnessesOf(records) &^ (w.alive & m.sideOf(bits.TrailingZeros8(uint8(asked))%modelDisks))
+	if !areHalf() || (!m.skipsBucket && (away != 0 || asked&^w.joining() == 0)) {
 		learn(bucketAt)
 	}
 	return records, areHalf() || m.trustsBucket
@@ -383,6 +431,12 @@ func (m design) explore() (states int, way string) {
 	first := world{alive: 0b0111, fenced: [modelDisks]version{twoCopies, twoCopies, twoCopies}}
 	for _, who := range []int{0, 1, 2, bucketAt} {
 		first.knows[who] = first.fenced
+	}
+	if m.founds {
+		first = world{alive: 0b0111, isNew: 0b0111}
+		for d := range 3 {
+			first.knows[d][d] = twoCopies
+		}
 	}
 	cameFrom := map[world]step{first: {}}
 	for queue := []world{first}; len(queue) > 0; queue = queue[1:] {
@@ -407,7 +461,8 @@ func TestTheModelGivesNoWrongResult(t *testing.T) {
 	testsize.OnlyLong(t)
 	for _, m := range []design{
 		{spans: 1, joins: true, deaths: 2}, {spans: 1, weakens: true, deaths: 2}, {spans: 2, deaths: 2},
-		{spans: 1, joins: true, weakens: true, deaths: 1},
+		{spans: 1, joins: true, weakens: true, deaths: 1}, {spans: 1, weakens: true, cutOff: 0b0001, deaths: 1},
+		{spans: 1, founds: true, deaths: 1},
 	} {
 		m.fence, m.evidence, m.ask = true, true, true
 		states, way := m.explore()
@@ -423,6 +478,10 @@ func TestTheModelNeedsEachPartOfTheDesign(t *testing.T) {
 		{fence: true, evidence: true, joins: true}, {fence: true, evidence: true, ask: true, trustsBucket: true, joins: true},
 		{fence: true, evidence: true, ask: true, hurries: true, deaths: 1},
 		{fence: true, evidence: true, ask: true, staysSilent: true, weakens: true, deaths: 1},
+		{fence: true, evidence: true, ask: true, skipsBucket: true, weakens: true, cutOff: 0b0001},
+		{fence: true, evidence: true, ask: true, skipsBucket: true, founds: true},
+		{fence: true, evidence: true, ask: true, foundsBlindly: true, founds: true},
+		{fence: true, evidence: true, ask: true, vouchesEarly: true, founds: true, deaths: 1},
 		{fence: true, ask: true, deaths: 1}, {fence: true, ask: true, weakens: true},
 	} {
 		m.spans = 1

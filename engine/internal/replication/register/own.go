@@ -65,7 +65,8 @@ type Own struct {
 	// fenced is at least as weak as each record that a query may take for the latest one. Its Copies are 0 unless every
 	// query knows that the disk is open.
 	fenced    ringapi.Spread
-	isWitness bool // under this ID, it has fenced a record or has said that it needs none
+	isWitness bool // under this ID, most witnesses have noted its record, or it has needed none
+	failures  int  // of fences, in a row
 
 	spread   ringapi.Spread // of the ring, at the last update
 	weakAt   time.Time      // when a span with a weaker spread may last have arrived
@@ -115,7 +116,9 @@ func (o *Own) Run(ctx context.Context) error {
 		o.pause(ctx, lookPeriod/20)
 	}
 	// The disk answers under its ID only when it has heard what the bucket and the witnesses remember of it.
-	o.r.readBriefly(ctx)
+	briefly, cancel := context.WithTimeout(ctx, patience)
+	_ = o.r.read(briefly) // the register goes on trying, and a later count renews the ID too
+	cancel()
 	o.r.pollAll(ctx, o.witnesses(), nil)
 	for ctx.Err() == nil {
 		o.update()
@@ -141,14 +144,13 @@ func (o *Own) pause(ctx context.Context, d time.Duration) bool {
 	return false
 }
 
-// witnesses returns the witnesses of the replica's ring.
+// witnesses returns the witnesses of all rings. Only those of the replica's own ring count for a fence, but a query that
+// knows no member of that ring yet asks the others.
 func (o *Own) witnesses() []witness {
 	v := o.r.cfg.View()
 	o.r.mu.Lock()
 	defer o.r.mu.Unlock()
-	all := slices.DeleteFunc(o.r.witnesses(v), func(w witness) bool { return w.ring != o.cfg.Holder.Ring })
-	slices.SortFunc(all, func(a, b witness) int { return cmp.Compare(a.disk, b.disk) })
-	return all
+	return o.r.witnesses(v)
 }
 
 // idleTurns is the number of updates between two exchanges of a replica that gets no spans.
@@ -180,7 +182,10 @@ func (o *Own) spreadCount(ctx context.Context, isDue bool) {
 			r.mu.Unlock()
 		}
 	}
-	others := slices.DeleteFunc(o.witnesses(), func(w witness) bool { return w.disk == id.disk })
+	others := slices.DeleteFunc(o.witnesses(), func(w witness) bool {
+		return w.disk == id.disk || w.ring != o.cfg.Holder.Ring
+	})
+	slices.SortFunc(others, func(a, b witness) int { return cmp.Compare(a.disk, b.disk) })
 	o.turn += 2
 	if len(others) > 2 {
 		others = []witness{others[o.turn%len(others)], others[(o.turn+1)%len(others)]}
@@ -252,7 +257,7 @@ func (o *Own) update() {
 			spread = spread.Weakest(o.spread)
 		}
 		h = holding(h, pushed.union(fromKafka), spread)
-	case expects && r.hasBeenUsed(h.Ring):
+	case expects: // before the first push too, so that no disk can take spans and vanish unnoticed
 		spans := fromKafka
 		if spans.isEmpty() && !h.To.IsZero() { // an idle replica changes nothing
 			spans = extent{h.From, h.To.Add(-ringapi.HolderStep)}

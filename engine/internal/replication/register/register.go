@@ -20,6 +20,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -70,7 +71,6 @@ type Register struct {
 	readAt    time.Time          // when the last successful read of the bucket began
 	changedAt time.Time          // when a disk last stopped serving
 	newDiskAt time.Time          // when this process last learned of a disk
-	unusedAt  time.Time          // when it last learned something while no ring was known to have had a push
 	failure   error              // of the last read of the bucket
 	fenced    chan struct{}      // closed and replaced when a record of this process is fenced
 }
@@ -116,9 +116,6 @@ func (r *Register) learn(e *entry) *record {
 	addr := cmp.Or(known.Addr, e.Addr)
 	if objectOf(&e.Holder).compare(objectOf(&known.Holder)) > 0 {
 		digest := digestOf(&e.Holder)
-		if !r.readAt.IsZero() && !e.InKafka {
-			r.noteIfUnused()
-		}
 		r.unsaved = r.unsaved || (digest != known.digest && (mayHold(&e.Holder) || mayHold(&known.Holder)))
 		addr = cmp.Or(e.Addr, addr)
 		known.entry, known.digest, known.learnedAt, known.isDue = *e, digest, time.Now(), false
@@ -148,37 +145,23 @@ func (r *Register) close(h ringapi.Holder, state ringapi.HolderState) {
 	nudge(r.wake)
 }
 
+// isOpen reports whether a disk may acknowledge pushes under a record.
+func isOpen(h *ringapi.Holder) bool { return h.State == ringapi.HolderHolds && ringapi.HolderIsOpen(h) }
+
 func mayHold(h *ringapi.Holder) bool {
 	return h.State == ringapi.HolderHolds || h.State == ringapi.HolderForgotten
 }
 
-// hasBeenUsed reports whether a disk of a ring is known to have held pushed spans. The caller holds mu.
-func (r *Register) hasBeenUsed(ringName string) bool {
-	for _, rec := range r.records {
-		if rec.Ring == ringName && rec.Copies > 0 && !rec.InKafka {
-			return true
-		}
-	}
-	return false
+// isUsed reports whether any disk is known to have stored spans. The caller holds mu.
+func (r *Register) isUsed() bool {
+	return slices.ContainsFunc(slices.Collect(maps.Values(r.records)), func(rec *record) bool { return rec.count > 0 })
 }
 
-// isUnused reports whether no disk of any ring is known to have held pushed spans. The caller holds mu.
-func (r *Register) isUnused() bool {
-	return !r.hasBeenUsed(ringapi.HeldByIngesters) && !r.hasBeenUsed(ringapi.HeldByLiveStores)
-}
-
-// IsBlind reports whether this process has neither read the bucket nor learned of a disk with pushed spans.
+// IsBlind reports whether this process has neither read the bucket nor learned of a disk that has stored spans.
 func (r *Register) IsBlind() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.readAt.IsZero() && r.isUnused()
-}
-
-// noteIfUnused sets unusedAt. The caller holds mu.
-func (r *Register) noteIfUnused() {
-	if r.isUnused() {
-		r.unusedAt = time.Now()
-	}
+	return r.readAt.IsZero() && !r.isUsed()
 }
 
 func nudge(wake chan<- struct{}) {

@@ -34,6 +34,7 @@ type cluster struct {
 	bucket.Bucket
 	bucketIsDown, haveCopied atomic.Bool
 	writes                   atomic.Int32
+	cutOff                   atomic.Pointer[string] // the process that reaches only the bucket
 
 	mu        sync.Mutex
 	entries   map[string]ring.Instance
@@ -44,6 +45,7 @@ type cluster struct {
 type process struct {
 	*Register
 	c    *cluster
+	id   string
 	own  *Own
 	end  func()
 	dead atomic.Bool
@@ -114,7 +116,8 @@ func (p *process) exchange(ctx context.Context, addr string, ours *peerpb.Record
 	p.c.mu.Lock()
 	other := p.c.processes[addr]
 	p.c.mu.Unlock()
-	if other == nil || p.dead.Load() {
+	isCut := p.c.cutOff.Load() != nil && (*p.c.cutOff.Load() == addr) != (*p.c.cutOff.Load() == p.id)
+	if other == nil || p.dead.Load() || isCut {
 		return nil, errors.New("connection refused")
 	}
 	return other.Exchange(ctx, ours)
@@ -140,7 +143,7 @@ func (p *process) AllAreComplete(_ context.Context, since time.Time) bool {
 
 // open starts a process whose view of the ring comes from a function.
 func (c *cluster) open(id string, view func() View, isIngester bool) *process {
-	p, dir := &process{c: c}, filepath.Join(c.dir, id)
+	p, dir := &process{c: c, id: id}, filepath.Join(c.dir, id)
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		c.t.Fatal(err)
 	}
@@ -302,6 +305,59 @@ func TestAQueryLearnsOfAFirstDiskThatKnowsNoOther(t *testing.T) {
 		time.Sleep(time.Second)
 		c.push("d", 1)
 		c.expect(q, "the ring of this querier lacks: d")
+	})
+}
+
+func TestTheFirstSpansOfAClusterOutliveAllWitnesses(t *testing.T) {
+	withNewCluster(t, func(c *cluster) {
+		c.bucketIsDown.Store(true)
+		c.push("a", 2)
+		c.push("b", 2)
+		c.kill("a", "b", "c")
+		c.bucketIsDown.Store(false)
+		c.expect(c.querier("querier"), "--everywhere a b c")
+	})
+}
+
+func TestAQueryLearnsOfAPushBeyondASplit(t *testing.T) {
+	withCluster(t, func(c *cluster) {
+		side := func(ids ...string) func() View {
+			return func() View {
+				all, d := c.view().Ingesters, ring.NewDesc()
+				for _, i := range all.Instances() {
+					if !slices.Contains(ids, i.ID) {
+						i.Timestamp, i.Addr, i.Versions = 1, "", map[uint64]uint64{ring.MarkDisk: i.Versions[ring.MarkDisk]}
+					}
+					d.Instances[i.ID] = i
+				}
+				return View{Ingesters: ring.New(d, all.Config())}
+			}
+		}
+		c.kill("a", "b", "c")
+		c.cutOff.Store(new("a"))
+		c.open("a", side("a"), true).has.Store(true)
+		c.open("b", side("b", "c"), true).has.Store(true)
+		c.open("c", side("b", "c"), true).has.Store(true)
+		q := c.open("querier", side("b", "c"), false)
+		time.Sleep(5 * time.Second)
+		c.expect(q, "", "a")
+		c.push("a", 1)
+		c.expect(q, "do not respond: a", "a")
+	})
+}
+
+func TestAReplicaThatCannotFenceItsRecordSaysSo(t *testing.T) {
+	withCluster(t, func(c *cluster) {
+		c.kill("a", "b", "c")
+		c.bucketIsDown.Store(true)
+		a := c.start("a")
+		time.Sleep(5 * time.Second)
+		if err := a.own.Refusal(); !errors.Is(err, errUnfenced) {
+			t.Errorf("without witnesses and bucket: got %v, want a refusal", err)
+		}
+		c.bucketIsDown.Store(false)
+		time.Sleep(5 * time.Second)
+		c.must(a.own.Refusal())
 	})
 }
 

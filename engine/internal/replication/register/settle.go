@@ -48,6 +48,9 @@ func (o *Own) settle(ctx context.Context) {
 	}
 	witnesses := o.witnesses()
 	r.pollAll(ctx, witnesses, nil) // for the last records of the members, and of disks that only they know
+	if hasWork {
+		o.handOver(ctx)
+	}
 	v = r.cfg.View()
 	r.mu.Lock()
 	absent, latest := o.absentPartners(v)
@@ -143,7 +146,7 @@ func (r *Register) closeOrphans(v View) {
 // copy of a span. A span has lost a copy if a disk is absent. It may also have lost one on a member that is down, which
 // matters if replicas stop without an upload. The caller holds mu.
 func (o *Own) holdsUpRollout(absent []census.Disk) bool {
-	mayDestroy := len(absent) > 0 || (!o.cfg.UploadsAtEnd && o.r.hasBeenUsed(o.cfg.Holder.Ring))
+	mayDestroy := len(absent) > 0 || (!o.cfg.UploadsAtEnd && o.r.isUsed())
 	return o.id.isNew && !o.isReady && mayDestroy
 }
 

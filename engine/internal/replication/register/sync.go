@@ -82,13 +82,6 @@ func (r *Register) isReadDue() bool {
 	return false
 }
 
-// readBriefly is read for a caller that can do without the bucket. [Register.Run] goes on trying.
-func (r *Register) readBriefly(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, patience)
-	defer cancel()
-	_ = r.read(ctx)
-}
-
 // read learns the records that the bucket has at the time of the call, and removes those that have long been closed.
 func (r *Register) read(ctx context.Context) error {
 	called := time.Now()
@@ -127,9 +120,6 @@ func (r *Register) read(ctx context.Context) error {
 		if isRemoved && r.owners[disk] == nil && !r.counts(rec) {
 			delete(r.records, disk)
 		}
-	}
-	if r.readAt.IsZero() {
-		r.noteIfUnused()
 	}
 	r.readAt, r.failure = began, nil
 	return nil

@@ -14,6 +14,8 @@ type Record interface {
 	NoteArrival()
 	// Admit returns nil when a stored push with a spread may be acknowledged.
 	Admit(ctx context.Context, s ringapi.Spread) error
+	// Refusal returns an error while no push could be acknowledged.
+	Refusal() error
 	// FewestCopies returns the copies of the weakest recent span, or 0 if no span has fewer than the ring promises.
 	FewestCopies() int
 }

@@ -87,6 +87,11 @@ func (r *Replica) Push(
 			return peer.PushError(err)
 		}
 	}
+	if r.record != nil { // before the store refuses the empty push with which a distributor checks this replica
+		if err := r.record.Refusal(); err != nil {
+			return err
+		}
+	}
 	buf, ok := r.arrivals.Get().(*[]recent.Arrival)
 	if !ok {
 		buf = &[]recent.Arrival{}
