@@ -209,7 +209,8 @@ func (r *Register) Absent() []ringapi.Absence {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	disks := slices.DeleteFunc(r.look(v), func(d census.Disk) bool {
-		return d.Serves || !mayHold(&d.Holder) || (d.InKafka && v.hasOwner(d.Partition, time.Now()))
+		isStarting := !d.InRing && d.Responds && r.records[d.Disk].count == 0 // its record is faster than gossip
+		return d.Serves || isStarting || !mayHold(&d.Holder) || (d.InKafka && v.hasOwner(d.Partition, time.Now()))
 	})
 	away, records := census.Absences(disks), census.Holders(disks)
 	isUnknownToRing := func(h ringapi.Holder) bool {

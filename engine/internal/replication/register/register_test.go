@@ -319,6 +319,24 @@ func TestTheFirstSpansOfAClusterOutliveAllWitnesses(t *testing.T) {
 	})
 }
 
+func TestADiskThatStartsIsNotAbsent(t *testing.T) {
+	withCluster(t, func(c *cluster) {
+		old := c.view()
+		c.kill("a")
+		a := c.open("a", func() View { return old }, true)
+		c.start("d")
+		time.Sleep(time.Second)
+		if got := ringapi.AbsentNames(a.Absent()); len(got) > 0 {
+			t.Errorf("before gossip has the entry: got the absent disks %v, want none", got)
+		}
+		c.kill("d")
+		time.Sleep(10 * time.Second)
+		if got := ringapi.AbsentNames(a.Absent()); !slices.Equal(got, []string{"d"}) {
+			t.Errorf("after its end: got the absent disks %v, want d", got)
+		}
+	})
+}
+
 func TestAQueryLearnsOfAPushBeyondASplit(t *testing.T) {
 	withCluster(t, func(c *cluster) {
 		side := func(ids ...string) func() View {
