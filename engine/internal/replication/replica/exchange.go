@@ -263,10 +263,3 @@ func (c *core) noteProcess(x *exchange, d *peerpb.DigestResponse, now time.Time)
 func (p *peerProcess) continues(started, cursor peerTime) bool {
 	return p.started != 0 && (p.started == started || p.started > cursor.add(flightTime))
 }
-
-func later(a, b time.Time) time.Time {
-	if b.After(a) {
-		return b
-	}
-	return a
-}

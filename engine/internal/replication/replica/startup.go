@@ -54,7 +54,7 @@ func (r *Reconciler) checkStart(now time.Time) error {
 			behind = append(behind, l.id)
 		}
 	}
-	idle := now.Sub(later(s.joined, r.repairs.lastCopy())).Abs()
+	idle := min(now.Sub(s.joined), now.Sub(r.repairs.lastCopy())).Abs()
 	if len(behind) == 0 || idle > startPatience || now.Sub(s.joined) > maxStart {
 		return nil
 	}
