@@ -21,6 +21,9 @@ const closerDelay = 3 * lookPeriod
 
 // settle closes the records of absent disks and raises the copies in the own record, if there is evidence for that.
 func (o *Own) settle(ctx context.Context) {
+	if o.cfg.Replica.Redundancy().Spread != o.spread { // the ring has changed since the last update
+		return
+	}
 	r, v := o.r, o.r.cfg.View()
 	r.mu.Lock()
 	absent, since := o.absentPartners(v)
