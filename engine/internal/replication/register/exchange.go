@@ -31,8 +31,8 @@ const (
 
 // witness is a disk whose process keeps the records of its ring: a member of that ring, or an open disk that is absent.
 type witness struct {
-	disk, ring, addr string
-	isHealthy        bool
+	disk, ring, zone, addr string
+	isHealthy              bool
 }
 
 // witnesses returns the witnesses of all rings in a view. The caller holds mu.
@@ -40,12 +40,12 @@ func (r *Register) witnesses(v View) (all []witness) {
 	now := time.Now()
 	for _, d := range r.look(v) {
 		if !d.InRing && isOpen(&d.Holder) {
-			all = append(all, witness{disk: d.Disk, ring: d.Ring, addr: r.records[d.Disk].Addr})
+			all = append(all, witness{disk: d.Disk, ring: d.Ring, zone: d.Zone, addr: r.records[d.Disk].Addr})
 		}
 	}
 	for name, members := range v.rings() {
 		for _, i := range members.Undrained().Instances() {
-			all = append(all, witness{ringapi.DiskOf(&i), name, i.Addr, isHealthy(members, &i, now)})
+			all = append(all, witness{ringapi.DiskOf(&i), name, i.Zone, i.Addr, isHealthy(members, &i, now)})
 		}
 	}
 	return all
@@ -55,24 +55,29 @@ func (r *Register) witnesses(v View) (all []witness) {
 // yet, because it may lack earlier records, and queries may not know it.
 type responses map[witness]bool
 
-// lead returns how many more of the witnesses of a ring have responded than not, and the number of both.
-func (responded responses) lead(witnesses []witness, ringName string) (n, of int) {
+// lead is positive if the witnesses of a ring that have responded outweigh the others, and 0 if they weigh the same.
+// All zones have the same weight, so that the loss of the largest one leaves a majority. zones is their number.
+func (responded responses) lead(witnesses []witness, ringName string) (n, zones int) {
+	ahead, all := map[string]int{}, map[string]int{}
 	for _, w := range witnesses {
 		switch counts, ok := responded[w]; {
 		case w.ring != ringName:
 		case counts:
-			n, of = n+1, of+1
+			ahead[w.zone], all[w.zone] = ahead[w.zone]+1, all[w.zone]+1
 		case !ok:
-			n, of = n-1, of+1
+			ahead[w.zone], all[w.zone] = ahead[w.zone]-1, all[w.zone]+1
 		}
 	}
-	return n, of
+	for zone := range all {
+		n += ahead[zone] << 20 / all[zone] // both sides of a tie round alike
+	}
+	return n, len(all)
 }
 
 // areMost reports whether more than half of the witnesses of a ring have responded, or the ring has none.
 func (responded responses) areMost(witnesses []witness, ringName string) bool {
-	n, of := responded.lead(witnesses, ringName)
-	return n > 0 || of == 0
+	n, zones := responded.lead(witnesses, ringName)
+	return n > 0 || zones == 0
 }
 
 // areHalf reports whether at least half of the witnesses of a ring have responded.

@@ -83,6 +83,7 @@ type design struct {
 	joins, weakens, founds bool
 	deaths, spans          int
 	cutOff                 set // one side of a split
+	oneZone                set // two disks that share a zone; each other disk has its own
 }
 
 // label describes a step by a format and its two arguments.
@@ -112,6 +113,15 @@ func (w *world) owners() set {
 
 // joining returns the living disks that are no witnesses yet.
 func (w *world) joining() set { return w.alive & w.isNew }
+
+// weigh returns the weight of those witnesses that are in a set.
+func (m design) weigh(some, witnesses set) int {
+	weight := 2 * (some & witnesses).size()
+	if witnesses&m.oneZone == m.oneZone {
+		weight -= (some & m.oneZone).size()
+	}
+	return weight
+}
 
 // sideOf returns the disks that the ring of a disk may show as healthy.
 func (m design) sideOf(d int) set {
@@ -223,7 +233,7 @@ func (m design) fencing(w *world, d int, add adder) {
 	if m.founds {
 		noted &= w.met[d] | 1<<bucketAt
 	}
-	mostOf := func(all set) bool { return 2*(all&noted).size() > all.size() }
+	mostOf := func(all set) bool { return m.weigh(noted, all) > m.weigh(^noted, all) }
 	healthy := witnesses & w.alive & m.sideOf(d)
 	hasBucket := noted.has(bucketAt) && (w.hasRead.has(d) || !m.founds || m.foundsBlindly)
 	isMajority := mostOf(witnesses) || (witnesses == 0 && hasBucket)
@@ -412,7 +422,7 @@ func (m design) recordsOfQuery(w *world, asked, current set) (_ [modelDisks]vers
 	}
 	areHalf := func() bool {
 		witnesses := witnessesOf(records) &^ (asked & w.joining())
-		return 2*(asked&witnesses).size() >= witnesses.size()
+		return m.weigh(asked, witnesses) >= m.weigh(^asked, witnesses)
 	}
 	for from := range modelDisks {
 		if asked.has(from) {
@@ -462,7 +472,7 @@ func TestTheModelGivesNoWrongResult(t *testing.T) {
 	for _, m := range []design{
 		{spans: 1, joins: true, deaths: 2}, {spans: 1, weakens: true, deaths: 2}, {spans: 2, deaths: 2},
 		{spans: 1, joins: true, weakens: true, deaths: 1}, {spans: 1, weakens: true, cutOff: 0b0001, deaths: 1},
-		{spans: 1, founds: true, deaths: 1},
+		{spans: 1, founds: true, deaths: 1}, {spans: 1, joins: true, oneZone: 0b1001, deaths: 2},
 	} {
 		m.fence, m.evidence, m.ask = true, true, true
 		states, way := m.explore()
