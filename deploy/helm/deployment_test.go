@@ -98,7 +98,8 @@ func (l *load) checkCount(ctx context.Context, since time.Time, further int) err
 	}
 	least := spansPerTrace * acked()
 	text, err := l.do(ctx, http.MethodGet, l.api+"/api/metrics/query?"+url.Values{
-		"q": {"{} | count_over_time()"}, "start": {fmt.Sprint(since.Unix() - 60)}, "end": {fmt.Sprint(time.Now().Unix() + 60)},
+		"q":     {"{} | count_over_time()"},
+		"start": {fmt.Sprint(since.Unix() - 60)}, "end": {fmt.Sprint(time.Now().Unix() + 60)},
 	}.Encode(), nil)
 	var result struct{ Series []struct{ Value float64 } }
 	if err := cmp.Or(err, json.Unmarshal(text, &result)); err != nil {

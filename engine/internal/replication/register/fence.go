@@ -19,7 +19,7 @@ import (
 var errUnfenced = status.Error(codes.Unavailable,
 	"it can tell neither most replicas nor the bucket that it takes spans; see: ringctl status")
 
-// Refusal returns an error while Admit would refuse every push. One failed fence may only have met a change of the ring.
+// Refusal returns an error while Admit would refuse every push. A single fence can fail because the ring changes.
 func (o *Own) Refusal() error {
 	o.r.mu.Lock()
 	defer o.r.mu.Unlock()
@@ -66,8 +66,8 @@ func (o *Own) Admit(ctx context.Context, s ringapi.Spread) error {
 // does not.
 //
 // Disks that find no majority may not know each other, as when they found their ring together. So each reads the bucket
-// after writing to it: of any two, at least one finds the other, and tells it. If the bucket is down, a disk without any
-// witness still fences its record, since a query without a witness then fails.
+// after writing to it: of any two, at least one finds the other, and tells it. If the bucket is down, a disk without
+// any witness still fences its record, since a query without a witness then fails.
 func (o *Own) fence(ctx context.Context) {
 	r := o.r
 	r.mu.Lock()
@@ -119,8 +119,8 @@ func (o *Own) fence(ctx context.Context) {
 // most witnesses note its own record; the bucket may lack some. The caller holds mu.
 func (o *Own) isJoining() bool { return o.id.isNew && !o.isWitness && !o.record.InKafka }
 
-// handOver writes the records that the bucket lacks, before this replica closes its own record or another one. That disk
-// may be the only witness that a query knows, and a query that has read its last record asks it no more.
+// handOver writes the records that the bucket lacks, before this replica closes its own record or another one. That
+// disk may be the only witness that a query knows, and a query that has read its last record asks it no more.
 func (o *Own) handOver(ctx context.Context) {
 	r := o.r
 	r.mu.Lock()

@@ -15,9 +15,9 @@ import (
 //
 // A ring has three members, and a fourth disk may join. Or the disks found the ring, and each begins with only its own
 // record. Two distributors each send one span to any replicas, as they would with any view of the ring: to a quorum of
-// two or, under a lower replication factor, to one. Disks die at any moment. Every message and every write to the bucket
-// may be delayed for ever, which is also how the bucket fails. A query may come in any state, and hear any of the living
-// disks.
+// two or, under a lower replication factor, to one. Disks die at any moment. Every message and every write to the
+// bucket may be delayed for ever, which is also how the bucket fails. A query may come in any state, and hear any of
+// the living disks.
 //
 // The model assumes that the ring loses no living disk, and shows it as healthy unless the network is split. Both sides
 // of a split show each other as unhealthy.

@@ -144,8 +144,8 @@ func (o *Own) pause(ctx context.Context, d time.Duration) bool {
 	return false
 }
 
-// witnesses returns the witnesses of all rings. Only those of the replica's own ring count for a fence, but a query that
-// knows no member of that ring yet asks the others.
+// witnesses returns the witnesses of all rings. Only those of the replica's own ring count for a fence, but a query
+// that knows no member of that ring yet asks the others.
 func (o *Own) witnesses() []witness {
 	v := o.r.cfg.View()
 	o.r.mu.Lock()
