@@ -26,6 +26,11 @@ func (s Spread) Weakest(o Spread) Spread {
 	return Spread{min(s.Copies, o.Copies), s.ZoneAware && o.ZoneAware}
 }
 
+// Strongest returns what either spread promises.
+func (s Spread) Strongest(o Spread) Spread {
+	return Spread{max(s.Copies, o.Copies), s.ZoneAware || o.ZoneAware}
+}
+
 // SpreadIn returns the spread with which the members of a ring acknowledge a span.
 func SpreadIn(r *ring.Ring) Spread {
 	members, cfg := r.Undrained(), r.Config()

@@ -170,8 +170,7 @@ func (q *Querier) open(ctx context.Context, job *query.Job, plan *Plan) *executo
 }
 
 // without returns the ids of list that are not in other.
-func without(list, other []string) []string {
-	var out []string
+func without(list, other []string) (out []string) {
 	other = slices.Sorted(slices.Values(other))
 	for _, id := range list {
 		if _, found := slices.BinarySearch(other, id); !found {

@@ -23,7 +23,7 @@ var errUnfenced = status.Error(codes.Unavailable,
 func (o *Own) Refusal() error {
 	o.r.mu.Lock()
 	defer o.r.mu.Unlock()
-	if o.failures > 1 && o.fenced.Copies == 0 && isOpen(&o.record) {
+	if o.failures > 1 && isOpen(&o.record) && (o.fenced.Copies == 0 || !o.spread.Has(o.fenced)) {
 		return errUnfenced
 	}
 	return nil

@@ -258,13 +258,16 @@ func (o *Own) update() {
 		}
 		h = holding(h, pushed.union(fromKafka), spread)
 	case expects: // before the first push too, so that no disk can take spans and vanish unnoticed
-		spans := fromKafka
+		spans, spread := fromKafka, ringapi.SpreadOf(&h)
+		if !isOpen(&h) { // only a push shows that there are single copies; a ring may be small because gossip is late
+			spread = ringapi.Spread{Copies: 2}
+		}
 		if spans.isEmpty() && !h.To.IsZero() { // an idle replica changes nothing
 			spans = extent{h.From, h.To.Add(-ringapi.HolderStep)}
 		} else if step := time.Now().Truncate(ringapi.HolderStep); spans.isEmpty() {
 			spans = extent{step, step}
 		}
-		h = holding(h, spans, o.spread)
+		h = holding(h, spans, spread.Strongest(o.spread))
 	case !fromKafka.isEmpty():
 		h = holding(h, fromKafka, ringapi.Spread{Copies: 1})
 		h.InKafka = true
@@ -325,7 +328,7 @@ func (o *Own) change(h ringapi.Holder) {
 		return
 	}
 	if o.fenced.Copies > 0 { // a query may learn this record at once
-		o.fenced = ringapi.Spread{Copies: max(o.fenced.Copies, h.Copies), ZoneAware: o.fenced.ZoneAware || h.ZoneAware}
+		o.fenced = o.fenced.Strongest(ringapi.SpreadOf(&h))
 	}
 	h.Version = max(time.Now().UnixMilli(), known.Version+1)
 	o.record, o.isWitness = h, o.isWitness || h.State == ringapi.HolderEmpty

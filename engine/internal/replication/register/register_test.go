@@ -1,6 +1,7 @@
 package register
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -34,6 +35,7 @@ type cluster struct {
 	bucket.Bucket
 	bucketIsDown, haveCopied atomic.Bool
 	writes                   atomic.Int32
+	ringCopies               atomic.Int32           // that the ring promises; 0 for two
 	cutOff                   atomic.Pointer[string] // the process that reaches only the bucket
 
 	mu        sync.Mutex
@@ -131,8 +133,8 @@ func (p *process) Held(time.Duration) (from, to time.Time) {
 	return from, to
 }
 
-func (*process) Redundancy() replica.Redundancy {
-	return replica.Redundancy{Spread: ringapi.Spread{Copies: 2}}
+func (p *process) Redundancy() replica.Redundancy {
+	return replica.Redundancy{Spread: ringapi.Spread{Copies: int(cmp.Or(p.c.ringCopies.Load(), 2))}}
 }
 func (*process) NoteDisk(uint64)   {}
 func (*process) CopyAbsentShares() {}
@@ -316,6 +318,17 @@ func TestTheFirstSpansOfAClusterOutliveAllWitnesses(t *testing.T) {
 		c.kill("a", "b", "c")
 		c.bucketIsDown.Store(false)
 		c.expect(c.querier("querier"), "--everywhere a b c")
+	})
+}
+
+func TestADiskWithoutPushesClaimsNoSingleCopies(t *testing.T) {
+	withCluster(t, func(c *cluster) {
+		c.ringCopies.Store(1)
+		c.start("d")
+		time.Sleep(time.Second / 2)
+		c.ringCopies.Store(0)
+		c.kill("d")
+		c.expect(c.querier("querier"), "")
 	})
 }
 
