@@ -10,6 +10,7 @@ import (
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
 	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 	"github.com/ringctl/ringctl/internal/ops/resolve"
 )
 
@@ -159,6 +160,11 @@ func healthy(s *model.Snapshot, limit model.Verdict, ring string) (bool, string)
 		}
 		if r.HealthyCount < len(r.Instances) && !r.Unused && !s.KeepsQuorums(r) {
 			return false, r.Name + " has no quorum with settings that the cluster may have; pass --rf and --zone-aware"
+		}
+		for _, a := range s.Probes().AwayDisks() { // until then, the loss of one more ingester may lose spans
+			if a.Ring == r.Name && a.Ring == ringapi.HeldByIngesters && a.State == ringapi.HolderForgotten {
+				return false, "the ingesters are still copying the spans of the forgotten " + a.Name
+			}
 		}
 	}
 	return true, ""
