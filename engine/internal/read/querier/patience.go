@@ -163,5 +163,5 @@ func (r *round) canSpare(pending map[int]ReplicaKey) bool {
 	if r.q.CountOnce() {
 		return len(r.querier.planner.Plan(r.q, without).Missing) <= len(r.plan.Missing)
 	}
-	return len(r.plan.judgeWithout(without).needed) == 0
+	return len(r.plan.groups) > 0 && len(r.plan.judgeWithout(without).needed) == 0
 }
