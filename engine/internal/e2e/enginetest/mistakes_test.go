@@ -75,7 +75,7 @@ func TestTheFixForAZoneInTwoSpellings(t *testing.T) {
 	c := newCluster(t)
 	o := newOperator(t, c.add("ingester", "ingester-0", "eu-1a"))
 	odd := c.add("ingester", "ingester-1", "EU-1A")
-	o.await("ingester-1", "members", "ingester") // the fix reads only the view of the seed
+	o.await("ingester-1", "members", "ingester", "-o", "name") // the fix reads only the view of the seed
 	o.paste(o.awaitFinding("zone-spelling", `"EU-1A" is the zone of ingester-1`, "`instance.zone`"), "EU-1A")
 
 	c.restartWith(odd, "--instance.zone=eu-1a")
@@ -91,6 +91,7 @@ func TestTheFixForAWrongAddress(t *testing.T) {
 	first := c.add("ingester", "ingester-0", "a")
 	o := newOperator(t, first)
 	odd := c.add("ingester", "ingester-1", "b", "--instance.addr", first.addr("grpc"))
+	o.await("ingester-1", "members", "ingester", "-o", "name") // the fix reads only the view of the seed
 	found := o.awaitFinding("duplicate-address", "have the address "+first.addr("grpc"), "give each its own address",
 		"`instance.addr`")
 	o.paste(found, "ingester-")
