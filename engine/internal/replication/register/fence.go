@@ -107,7 +107,9 @@ func (o *Own) fence(ctx context.Context) {
 	isFenced := ctx.Err() == nil && (isMajority || (hasBucket && responded.areMost(healthy, h.Ring)))
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	o.failures++
+	if !wasFenced {
+		o.failures++
+	}
 	if now := &o.record; isFenced && now.Disk == h.Disk && ringapi.HolderIsOpen(now) &&
 		ringapi.SpreadOf(&h).Has(ringapi.SpreadOf(now)) {
 		o.fenced, o.isWitness, o.failures = ringapi.SpreadOf(&h), o.isWitness || isMajority, 0
