@@ -89,7 +89,7 @@ func turnIntoDeployment(t *testing.T, name string) {
 	kubectl(t, "apply", "-f", file)
 }
 
-// checkCount counts all spans since a time, in which some further traces were sent besides those of the load.
+// checkCount compares a count of all spans since a time with the traces of the load, plus some further traces.
 func (l *load) checkCount(ctx context.Context, since time.Time, further int) error {
 	acked := func() int {
 		l.mu.Lock()

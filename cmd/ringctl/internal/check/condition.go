@@ -161,7 +161,7 @@ func healthy(s *model.Snapshot, limit model.Verdict, ring string) (bool, string)
 		if r.HealthyCount < len(r.Instances) && !r.Unused && !s.KeepsQuorums(r) {
 			return false, r.Name + " has no quorum with settings that the cluster may have; pass --rf and --zone-aware"
 		}
-		for _, a := range s.Probes().AwayDisks() { // until then, the loss of one more ingester may lose spans
+		for _, a := range s.Probes().AwayDisks() { // until their spans are copied, one more crash may lose some
 			if a.Ring == r.Name && a.Ring == ringapi.HeldByIngesters && a.State == ringapi.HolderForgotten {
 				return false, "the ingesters are still copying the spans of the forgotten " + a.Name
 			}

@@ -35,7 +35,8 @@ func newWaitCommand(f *cli.Factory) *cobra.Command {
 ringctl prints what is missing and exits with 7.
 
 Conditions (all of several --for must hold):
-  healthy                no ring has a problem worse than --allow, and its healthy instances are ready
+  healthy                no ring has a problem worse than --allow, and its healthy instances are ready;
+                         with tempod, the spans of forgotten ingesters have also been copied
   converged              all nodes see the same rings, and all can be reached
   joined=MEMBER          the instance is ACTIVE, healthy and ready in --ring, or in any ring
   gone=MEMBER            the instance is not in --ring, or in no ring

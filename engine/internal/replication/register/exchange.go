@@ -69,7 +69,7 @@ func (responded responses) lead(witnesses []witness, ringName string) (n, zones 
 		}
 	}
 	for zone := range all {
-		n += ahead[zone] << 20 / all[zone] // both sides of a tie round alike
+		n += ahead[zone] << 20 / all[zone] // in fixed point, so that a tie is exactly 0
 	}
 	return n, len(all)
 }

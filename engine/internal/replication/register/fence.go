@@ -87,7 +87,7 @@ func (o *Own) fence(ctx context.Context) {
 		return n > 0
 	})
 	var impatient <-chan time.Time
-	if n, _ := responded.lead(o.witnesses(), h.Ring); n > 0 || wasFenced { // with the disks of which they have told
+	if n, _ := responded.lead(o.witnesses(), h.Ring); n > 0 || wasFenced { // responses may name more witnesses
 		impatient = time.After(patience / 2) // the bucket only matters if all these witnesses lose their disks
 	}
 	hasBucket := false

@@ -66,7 +66,7 @@ type Own struct {
 	// query knows that the disk is open.
 	fenced    ringapi.Spread
 	isWitness bool // under this ID, most witnesses have noted its record, or it has needed none
-	failures  int  // of fences, in a row
+	failures  int  // attempts to fence the record that have failed in a row
 
 	spread   ringapi.Spread // of the ring, at the last update
 	weakAt   time.Time      // when a span with a weaker spread may last have arrived
@@ -144,8 +144,8 @@ func (o *Own) pause(ctx context.Context, d time.Duration) bool {
 	return false
 }
 
-// witnesses returns the witnesses of all rings. Only those of the replica's own ring count for a fence, but a query
-// that knows no member of that ring yet asks the others.
+// witnesses returns the witnesses of all rings. A fence counts only the witnesses of the replica's own ring. The others
+// are told too, because a query that knows no member of that ring yet asks them.
 func (o *Own) witnesses() []witness {
 	v := o.r.cfg.View()
 	o.r.mu.Lock()
