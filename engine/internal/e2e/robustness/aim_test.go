@@ -89,8 +89,16 @@ func (g *generator) olderSnapshots() {
 	if len(names) == g.layout.replicas || g.layout.shape == shapePartitions {
 		g.wait(time.Minute)
 	}
-	for _, verb := range []string{"crash", "revert", "start"} {
-		g.addNodes(verb, names)
+	g.addNodes("crash", names)
+	g.addNodes("revert", names)
+	g.add("bucket %s", choose(g, bucketUp, bucketUp, bucketDown, bucketCrawls))
+	g.addNodes("start", names)
+	g.wait(choose(g, 80*time.Millisecond, time.Second, 10*time.Second))
+	g.add("bucket %s", bucketUp)
+	if g.chance(3) { // the copies must not declare all spans of their originals uploaded
+		g.addNodes("stop", names)
+		g.add("check")
+		g.addNodes("start", names)
 	}
 	g.pause()
 	g.add("check")

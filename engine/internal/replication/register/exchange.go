@@ -283,6 +283,11 @@ func (r *Register) Ask(ctx context.Context) error {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if r.readAt.IsZero() && r.failure == nil { // the exchanges must tell each disk its count in the bucket
+		r.mu.Unlock()
+		_ = r.read(ctx) // a failure is reported below
+		r.mu.Lock()
+	}
 	for {
 		asked := witnesses
 		witnesses = r.witnesses(v)

@@ -126,7 +126,7 @@ func (o *Own) isJoining() bool { return o.id.isNew && !o.isWitness && !o.record.
 func (o *Own) handOver(ctx context.Context) {
 	r := o.r
 	r.mu.Lock()
-	isNeedless := r.failure != nil || o.record.State != ringapi.HolderHolds || o.record.InKafka
+	isNeedless := (r.failure != nil && !r.readAt.IsZero()) || o.record.State != ringapi.HolderHolds || o.record.InKafka
 	r.mu.Unlock()
 	if isNeedless || r.read(ctx) != nil {
 		return

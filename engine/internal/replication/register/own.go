@@ -115,11 +115,11 @@ func (o *Own) Run(ctx context.Context) error {
 	for o.cfg.Replica.Redundancy().Copies == 0 && ctx.Err() == nil { // it is not in its ring yet
 		o.pause(ctx, lookPeriod/20)
 	}
-	// The disk answers under its ID only when it has heard what the bucket and the witnesses remember of it.
+	// The disk answers or stops under its ID only when it has heard what the bucket and the witnesses remember of it.
 	briefly, cancel := context.WithTimeout(ctx, patience)
 	_ = o.r.read(briefly) // the register goes on trying, and a later count renews the ID too
 	cancel()
-	o.r.pollAll(ctx, o.witnesses(), nil)
+	o.r.pollAll(context.WithoutCancel(ctx), o.witnesses(), nil)
 	for ctx.Err() == nil {
 		o.update()
 		o.fence(ctx)
@@ -344,11 +344,12 @@ func (o *Own) end(ctx context.Context) {
 	r := o.r
 	o.update()
 	o.handOver(ctx)
+	o.update() // the bucket may have shown that this disk is a copy
 	left := heldBy(o.cfg.Pushed, 0).union(heldBy(o.cfg.FromKafka, 0))
 	r.mu.Lock()
 	h := o.record
-	h.Stopped = true
-	if h.State == ringapi.HolderHolds && left.isEmpty() {
+	h.Stopped = o.id.isNew || !r.readAt.IsZero() // otherwise it may be a copy, and its original may have more spans
+	if h.Stopped && h.State == ringapi.HolderHolds && left.isEmpty() {
 		h.State, h.UploadedAt = ringapi.HolderUploaded, time.Now().UTC()
 	}
 	if h.State != ringapi.HolderEmpty {

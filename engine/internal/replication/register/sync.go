@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -132,27 +133,31 @@ func (r *Register) readDisk(ctx context.Context, objects []object) error {
 		r.remove(ctx, objects)
 	}
 	r.mu.Lock()
-	known := r.records[latest.disk]
-	// The ring entry of a disk lacks its count, which only its own process needs.
-	isNews := known == nil || latest.compare(objectOf(&known.Holder)) > 0 || (r.readAt.IsZero() && !latest.isClosed())
+	known, isFirst := r.records[latest.disk], r.readAt.IsZero()
+	isNews := known == nil || latest.compare(objectOf(&known.Holder)) > 0
 	if known != nil {
 		h.Ring, h.Instance = known.Ring, known.Instance
 	}
-	r.mu.Unlock()
-	if !isNews {
-		return nil
+	if isNews && latest.isClosed() {
+		r.learn(&h)
 	}
-	if !latest.isClosed() {
-		var err error
-		if h, err = read(ctx, r.cfg.Bucket, latest); errors.Is(err, bucket.ErrNotFound) {
+	r.mu.Unlock()
+	// A ring entry lacks the count of its disk, and a copy of the disk may have written a later record with a lower count.
+	// So the first read takes every object.
+	for _, o := range slices.Backward(objects) {
+		if o.isClosed() || (!isFirst && (!isNews || o != latest)) {
+			continue
+		}
+		h, err := read(ctx, r.cfg.Bucket, o)
+		if errors.Is(err, bucket.ErrNotFound) {
 			return r.readAgain(ctx, latest)
 		} else if err != nil {
 			return err
 		}
+		r.mu.Lock()
+		r.learn(&h)
+		r.mu.Unlock()
 	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.learn(&h)
 	return nil
 }
 
