@@ -15,7 +15,14 @@ import (
 // goes on requiring the spans of the disks that were forgotten or destroyed.
 
 // forgetNode removes a node from all rings. The operator knows that the node is not running, and forces the change.
-func (w *world) forgetNode(n *node) bool { return w.forgetNames([]string{n.id}) }
+func (w *world) forgetNode(n *node) bool {
+	isForgotten := w.forgetNames([]string{n.id})
+	if isForgotten && n.lingers {
+		n.lingers = false
+		w.reassess()
+	}
+	return isForgotten
+}
 
 func (w *world) forgetNames(names []string) bool {
 	w.counts["forgets"]++

@@ -60,6 +60,9 @@ func (p *promises) excuse(d time.Duration, kinds ...int) {
 func (w *world) reassess() {
 	p := &w.promises
 	beyond := w.isSplit() || w.exceedsMargin(func(n *node) bool { return n.condition != running })
+	// The entry of a dead node uses up the margin until it is forgotten, even if that node has a successor.
+	beyond = beyond || w.exceedsMarginOf(w.nodesWhere(func(n *node) bool { return n.isMember() || n.lingers }),
+		func(n *node) bool { return n.condition != running && n.condition != stopping })
 	mayLag := func(n *node) bool { return n.condition != running || time.Since(n.backAt) < recoveryTime }
 	if !p.soundSince.IsZero() && time.Since(p.soundSince) >= recoveryTime {
 		p.wiped = nil
@@ -124,9 +127,14 @@ func (w *world) isSplit() bool { return len(w.network.sides) > 0 || len(w.networ
 
 // exceedsMargin reports whether the manual lets requests fail while some replicas are absent.
 func (w *world) exceedsMargin(absent func(*node) bool) bool {
+	return w.exceedsMarginOf(w.nodesWhere((*node).isMember), absent)
+}
+
+// exceedsMarginOf is exceedsMargin for a ring with the entries of some nodes.
+func (w *world) exceedsMarginOf(entries []*node, absent func(*node) bool) bool {
 	present, failed := map[int]int{}, map[int]map[string]bool{} // by partition
 	copies := w.lowestFactor()
-	for _, n := range w.nodesWhere(func(n *node) bool { return n.replica && n.isMember() }) {
+	for _, n := range slices.DeleteFunc(entries, func(n *node) bool { return !n.replica }) {
 		if failed[n.partition] == nil {
 			failed[n.partition] = map[string]bool{}
 		}

@@ -24,7 +24,7 @@ func (w *world) roll(s step) {
 		}
 		next := w.addSuccessor(old)
 		if old.condition == down {
-			dead = append(dead, old)
+			dead, old.lingers = append(dead, old), true
 			w.loseDisk(old)
 			w.removeSafely([]*node{old})
 		} else if s.option("order") == "" {
