@@ -74,7 +74,9 @@ func (w *world) reassess() {
 		return n.replica && n.isMember() && n.condition != running && !slices.Contains(p.wiped, n)
 	})
 	hasLoss = hasLoss || (len(p.wiped) > 0 && w.isWriteQuorum(append(away, p.wiped...))) // until these return
-	suspended := [2]bool{writes: beyond, queries: beyond || hasLoss || w.stores["traces"].condition != bucketUp}
+	lacksBucket := w.stores["traces"].condition != bucketUp
+	// A new replica cannot tell lost disks from the other side of a split, so it then needs the bucket for its record.
+	suspended := [2]bool{writes: beyond || (p.needsOperator && lacksBucket), queries: beyond || hasLoss || lacksBucket}
 	for kind := range suspended {
 		if p.suspended[kind] && !suspended[kind] {
 			p.excuse(recoveryTime, kind)
