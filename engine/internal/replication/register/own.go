@@ -115,7 +115,7 @@ func (o *Own) Run(ctx context.Context) error {
 	for o.cfg.Replica.Redundancy().Copies == 0 && ctx.Err() == nil { // it is not in its ring yet
 		o.pause(ctx, lookPeriod/20)
 	}
-	// The disk answers or stops under its ID only when it has heard what the bucket and the witnesses remember of it.
+	// The disk may be a copy. So before it answers or stops, it asks the bucket and the witnesses for its count.
 	briefly, cancel := context.WithTimeout(ctx, patience)
 	_ = o.r.read(briefly) // the register goes on trying, and a later count renews the ID too
 	cancel()

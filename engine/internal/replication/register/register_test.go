@@ -510,25 +510,26 @@ func TestCopiesThatStartWithoutTheBucketAreFoundLater(t *testing.T) {
 		"they write newer records": func(*cluster, []string) { time.Sleep(5 * time.Second) },
 		"they stop at once":        func(c *cluster, ids []string) { c.stop(ids...) },
 	} {
-		withCluster(t, func(c *cluster) {
-			ids := []string{"a", "b", "c"}
-			for _, id := range ids {
-				c.must(os.CopyFS(filepath.Join(c.dir, "copy", id), os.DirFS(filepath.Join(c.dir, id))))
-				c.push(id, 2)
-			}
-			time.Sleep(countPeriod + 3*time.Second)
-			c.kill(ids...)
-			c.bucketIsDown.Store(true)
-			for _, id := range ids {
-				c.must(os.RemoveAll(filepath.Join(c.dir, id)))
-				c.must(os.Rename(filepath.Join(c.dir, "copy", id), filepath.Join(c.dir, id)))
-				c.start(id)
-			}
-			time.Sleep(5*time.Second + time.Second/2)
-			c.bucketIsDown.Store(false)
-			then(c, ids)
-			t.Log(name)
-			c.expect(c.querier("querier"), "absent replicas: a")
+		t.Run(name, func(t *testing.T) {
+			withCluster(t, func(c *cluster) {
+				ids := []string{"a", "b", "c"}
+				for _, id := range ids {
+					c.must(os.CopyFS(filepath.Join(c.dir, "copy", id), os.DirFS(filepath.Join(c.dir, id))))
+					c.push(id, 2)
+				}
+				time.Sleep(countPeriod + 3*time.Second)
+				c.kill(ids...)
+				c.bucketIsDown.Store(true)
+				for _, id := range ids {
+					c.must(os.RemoveAll(filepath.Join(c.dir, id)))
+					c.must(os.Rename(filepath.Join(c.dir, "copy", id), filepath.Join(c.dir, id)))
+					c.start(id)
+				}
+				time.Sleep(5*time.Second + time.Second/2)
+				c.bucketIsDown.Store(false)
+				then(c, ids)
+				c.expect(c.querier("querier"), "absent replicas: a")
+			})
 		})
 	}
 }
