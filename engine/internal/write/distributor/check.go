@@ -26,8 +26,11 @@ import (
 // stores nothing, and a replica of any release understands it. The quorum is counted as for an export.
 
 const (
-	// checkedTokens is the number of imaginary traces, apart from one for each ingester.
+	// checkedTokens is the number of imaginary traces in the ring of ingesters, apart from one for each ingester.
 	checkedTokens = 512
+	// tokenStep is the golden section of the ring. Spread-minimizing tokens lie on a regular grid, so steps of an even
+	// fraction of the ring would all end at the same owners.
+	tokenStep = 0x9e3779b9
 	// reachedFor is the time for which a successful call spares a replica the next one of a check.
 	reachedFor = 4 * time.Second
 )
@@ -110,22 +113,38 @@ func (d *Distributor) placeImaginary(ctx context.Context, tenantID string, path 
 	if path == Kafka {
 		return nil, d.checkLog(ctx)
 	}
-	p := &placement{path: path, received: d.deps.Now()}
-	for n := range uint32(checkedTokens) {
-		p.tokens = append(p.tokens, n*(1<<32/checkedTokens))
-	}
-	if path != Partitions && d.deps.Ingesters.Ring() != nil {
-		for _, i := range d.deps.Ingesters.Ring().Instances() {
-			if len(i.Tokens) > 0 {
-				p.tokens = append(p.tokens, i.Tokens[0]-1)
-			}
-		}
-	}
+	p := &placement{path: path, received: d.deps.Now(), tokens: d.checkedTokensOf(path)}
 	p.ids, p.traces = make([]trace.ID, len(p.tokens)), make([]replicaSet, len(p.tokens))
 	if path == Partitions {
 		return p, d.placeInPartitions(p, tenantID, shard)
 	}
 	return p, d.placeInRing(p, tenantID, shard)
+}
+
+// checkedTokensOf returns keys that reach each partition or each ingester, and most combinations of ingesters.
+func (d *Distributor) checkedTokensOf(path Path) (keys []uint32) {
+	addOwner := func(tokens []uint32) {
+		if len(tokens) > 0 {
+			keys = append(keys, tokens[0]-1)
+		}
+	}
+	if path == Partitions {
+		if parts := d.deps.Partitions.Ring(); parts != nil {
+			for _, p := range parts.Partitions() {
+				addOwner(p.Tokens)
+			}
+		}
+		return append(keys, 0) // a ring without partitions must fail too
+	}
+	for n := range uint32(checkedTokens) {
+		keys = append(keys, n*tokenStep)
+	}
+	if ingesters := d.deps.Ingesters.Ring(); ingesters != nil {
+		for _, i := range ingesters.Instances() {
+			addOwner(i.Tokens)
+		}
+	}
+	return keys
 }
 
 // errNoLeader is the public part of a failure of Kafka.

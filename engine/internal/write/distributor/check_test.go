@@ -12,6 +12,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/ringctl/ringctl/engine/internal/query"
+	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/spans/tenant"
 	"github.com/ringctl/ringctl/internal/spans/trace"
@@ -67,6 +68,28 @@ func TestCheckAgreesWithExports(t *testing.T) {
 		isReported := report != nil && report.Writes.Failed > 0
 		if (r.Err == nil) != (err == nil) || isReported != (err != nil) || fmt.Sprint(got) != fmt.Sprint(want) {
 			t.Errorf("without %v: got %v and %+v from the check, and %v from the export", want, r.Err, report, err)
+		}
+	}
+}
+
+func TestCheckReachesEveryPartition(t *testing.T) {
+	for _, n := range []int{1, 2, 3, 4, 8, 32} {
+		r, parts := ring.New(instances(n, 1), ring.Config{HeartbeatTimeout: time.Hour}), partition.NewDesc()
+		for i := range int32(n) {
+			if _, err := partition.AddPartition(parts, i, partition.Active, epoch); err != nil {
+				t.Fatal(err)
+			}
+			partition.AddOwner(parts, fmt.Sprint("ingester-", i), i, partition.OwnerActive, epoch)
+		}
+		for down := range n + 1 { // the last one does not exist
+			k := &replicaStub{spans: map[string]map[trace.ID]int{}}
+			k.down = map[string]error{fmt.Sprint("ingester-", down): status.Error(codes.Unavailable, "down")}
+			d := newDistributor(t, r, k, func(c *Config, deps *Deps) {
+				c.Path, deps.Partitions = Partitions, fixedPartitions{partition.New(parts)}
+			})
+			if got := d.Check(t.Context(), []string{"a"}); (got.Err != nil) != (down < n) {
+				t.Errorf("%d partitions without the owner of partition %d: got %v", n, down, got.Err)
+			}
 		}
 	}
 }
