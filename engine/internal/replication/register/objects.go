@@ -51,6 +51,10 @@ func (o object) isClosed() bool {
 	return states[o.state] == ringapi.HolderCopied || states[o.state] == ringapi.HolderEmpty
 }
 
+func (o object) isOlderThan(age time.Duration) bool {
+	return !o.modified.IsZero() && time.Since(o.modified) > age
+}
+
 var objectName = regexp.MustCompile(`^` + Prefix + `([0-9a-f]{12})\.([0-7][0-9a-f]{15})\.([0-5])$`)
 
 // list returns the objects of each disk, the latest last.

@@ -88,6 +88,7 @@ type record struct {
 	digest  uint64   // see digestOf
 	count   int64    // the highest that this process has heard of
 	objects []object // that the bucket has, as far as this process knows
+	isRead  bool     // these have been read, so that a first read that takes several rounds comes to an end
 	isDue   bool     // this process has made the record, and writes it at once
 	// At the last look, its ring showed it as serving, or as not serving. Both are false if that ring is not followed.
 	serves, isDown bool

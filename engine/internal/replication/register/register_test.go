@@ -26,6 +26,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/support/gap"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
+	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
 // cluster runs registers in virtual time, with stand-ins for the ring, the replicas and the network.
@@ -254,6 +255,42 @@ func (c *cluster) forget(p *process, acceptLoss bool, names ...string) {
 	}))
 	req.AcceptLoss = acceptLoss
 	c.must(p.Forget(c.t.Context(), req))
+}
+
+// slowBucket takes a second for each object, and dates all objects alike.
+type slowBucket struct {
+	bucket.Bucket
+	modified time.Time
+}
+
+func (b slowBucket) Get(ctx context.Context, name string) (io.ReadCloser, error) {
+	if err := clock.Sleep(ctx, time.Second); err != nil {
+		return nil, err
+	}
+	return b.Bucket.Get(ctx, name)
+}
+
+func (b slowBucket) List(ctx context.Context, prefix string, f func(bucket.Object) error) error {
+	return b.Bucket.List(ctx, prefix, func(o bucket.Object) error { o.Modified = b.modified; return f(o) })
+}
+
+// Each pod of a rollout leaves a record. One round of requests reads 160 of them from this bucket.
+func TestRecordsOfManyRolloutsDoNotStopQueries(t *testing.T) {
+	for age, readyAfter := range map[time.Duration]time.Duration{time.Hour: time.Minute, 48 * time.Hour: time.Second} {
+		withCluster(t, func(c *cluster) {
+			then := time.Now().Add(-age)
+			for n := range 400 {
+				c.must(write(t.Context(), c.Bucket, &entry{Holder: ringapi.Holder{
+					Disk: fmt.Sprintf("%012x", n), Version: then.UnixMilli(), State: ringapi.HolderUploaded,
+					Ring: ringapi.HeldByIngesters, Stopped: true, UploadedAt: then,
+				}}))
+			}
+			c.Bucket = slowBucket{c.Bucket, then}
+			q := c.querier("q")
+			time.Sleep(readyAfter)
+			c.expect(q, "")
+		})
+	}
 }
 
 func TestOnlyAnAbsentQuorumFailsQueries(t *testing.T) {

@@ -129,23 +129,26 @@ func (r *Register) read(ctx context.Context) error {
 func (r *Register) readDisk(ctx context.Context, objects []object) error {
 	latest := objects[len(objects)-1]
 	h := entry{Holder: ringapi.Holder{Disk: latest.disk, Version: latest.version, State: states[latest.state]}}
-	if !mayHold(&h.Holder) && !latest.modified.IsZero() && time.Since(latest.modified) > keepClosed {
+	if !mayHold(&h.Holder) && latest.isOlderThan(keepClosed) {
 		r.remove(ctx, objects)
 	}
 	r.mu.Lock()
-	known, isFirst := r.records[latest.disk], r.readAt.IsZero()
+	known := r.records[latest.disk]
+	isFirst := r.readAt.IsZero() && (known == nil || !known.isRead)
+	isOver := r.owners[latest.disk] == nil && states[latest.state] == ringapi.HolderUploaded &&
+		latest.isOlderThan(r.cfg.Listed+24*time.Hour) // the clock of the bucket may be far off
 	isNews := known == nil || latest.compare(objectOf(&known.Holder)) > 0
 	if known != nil {
 		h.Ring, h.Instance = known.Ring, known.Instance
 	}
-	if isNews && latest.isClosed() {
+	if isNews && (isOver || latest.isClosed()) {
 		r.learn(&h)
 	}
 	r.mu.Unlock()
 	// A ring entry lacks the count of its disk, and a copy of the disk may have written a later record with a lower count.
 	// So the first read takes every object.
 	for _, o := range slices.Backward(objects) {
-		if o.isClosed() || (!isFirst && (!isNews || o != latest)) {
+		if o.isClosed() || (isOver && o == latest) || (!isFirst && (!isNews || o != latest)) {
 			continue
 		}
 		h, err := read(ctx, r.cfg.Bucket, o)
@@ -157,6 +160,11 @@ func (r *Register) readDisk(ctx context.Context, objects []object) error {
 		r.mu.Lock()
 		r.learn(&h)
 		r.mu.Unlock()
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if known = r.records[latest.disk]; known != nil {
+		known.isRead = true
 	}
 	return nil
 }
