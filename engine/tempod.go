@@ -22,7 +22,8 @@ type Engine = assembly.Engine
 type BuildInfo = assembly.BuildInfo
 
 // Open binds every port, opens the storage, and connects the components of the configured target.
-// Nothing is served before Run. When it fails, or ctx ends first, it closes what it has opened.
+// Nothing is served before Run. When it fails, or ctx ends first, it closes what it has opened. An ingester or
+// live-store on a used disk is opened although ctx ends, so that Run can upload the spans that a crash has left.
 func Open(ctx context.Context, cfg Config, log *slog.Logger) (*Engine, error) {
 	return assembly.Open(ctx, cfg, log, assembly.Process{Build: buildInfo()})
 }

@@ -83,7 +83,12 @@ type Process struct {
 
 // Open binds every port, opens the storage, and connects the components of the configured target. Nothing is served
 // before Run. When it fails, or ctx ends first, it closes what it has opened.
+//
+// A replica on a used disk is opened although ctx ends, because only Run can upload the spans that a crash has left.
 func Open(ctx context.Context, cfg config.Config, log *slog.Logger, p Process) (*Engine, error) {
+	if preflight.MayHaveSpans(&cfg) {
+		ctx = context.WithoutCancel(ctx)
+	}
 	horizon.KeepPolledBlocks(&cfg)
 	e := &Engine{cfg: &cfg, program: p, env: virtual.EnvironmentOf(ctx), log: log,
 		life: &lifecycle.Process{Log: log, Metrics: prometheus.NewRegistry()}}

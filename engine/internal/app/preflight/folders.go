@@ -3,6 +3,7 @@ package preflight
 
 import (
 	"log/slog"
+	"os"
 	"path/filepath"
 	"slices"
 
@@ -10,13 +11,28 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/app/machine"
 )
 
+// replicaFolders returns the folders in which the ingester and the live-store of the process keep their spans.
+func replicaFolders(cfg *config.Config) (dirs []string) {
+	for _, name := range []string{config.TargetIngester, config.TargetLiveStore} {
+		if cfg.Has(name) {
+			dirs = append(dirs, filepath.Join(cfg.Storage.Trace.WAL.Path, name))
+		}
+	}
+	return dirs
+}
+
+// MayHaveSpans reports whether a replica of the process has run on this disk before. Call it before [CheckFolders],
+// which creates the folders.
+func MayHaveSpans(cfg *config.Config) bool {
+	return slices.ContainsFunc(replicaFolders(cfg), func(dir string) bool {
+		_, err := os.Stat(dir)
+		return err == nil
+	})
+}
+
 // CheckFolders examines the folders of the process. It adds those that ignore the case of letters to tenants.
 func CheckFolders(cfg *config.Config, tenants *machine.TenantFolders, log *slog.Logger) error {
-	for _, name := range []string{config.TargetIngester, config.TargetLiveStore} {
-		if !cfg.Has(name) {
-			continue
-		}
-		dir := filepath.Join(cfg.Storage.Trace.WAL.Path, name)
+	for _, dir := range replicaFolders(cfg) {
 		folder, err := machine.Probe(dir, true)
 		if err != nil {
 			return err

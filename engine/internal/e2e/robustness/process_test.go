@@ -32,15 +32,11 @@ type process struct {
 	engine    *assembly.Engine // nil while it starts
 	terminate context.CancelFunc
 	ended     chan struct{}
-	// mayUpload says that it has opened its disk, or that its predecessor has left nothing there. A process that gets
-	// SIGTERM before that ends like one that crashes.
-	mayUpload bool
 }
 
 // launch starts the process of a node, on the disk that the node has or on a new one.
 func (w *world) launch(n *node) {
-	isNew := n.disk == nil
-	if isNew {
+	if n.disk == nil {
 		n.disk = w.newDisk(n)
 	}
 	cfg := config.Default(config.TargetAll, n.disk.dir)
@@ -50,7 +46,7 @@ func (w *world) launch(n *node) {
 	w.fakeReserve(cfg.Storage.Trace.WAL.Path)
 	w.network.change(func() { delete(w.network.dark, n.ip) })
 
-	p := &process{host: &host{network: w.network, ip: n.ip}, ended: make(chan struct{}), mayUpload: n.hasLeft || isNew}
+	p := &process{host: &host{network: w.network, ip: n.ip}, ended: make(chan struct{})}
 	cfg.Ingest.Kafka.Network = p.host
 	ctx, terminate := context.WithCancel(virtual.WithEnvironment(w.ctx, environment{p.host, w.stores}))
 	p.terminate = terminate
@@ -64,10 +60,10 @@ func (w *world) launch(n *node) {
 	}
 	w.goroutines.Go(func() {
 		defer close(p.ended)
-		for ctx.Err() == nil {
+		for isFirst := true; isFirst || ctx.Err() == nil; isFirst = false { // SIGTERM finds a process that runs
 			e, err := assembly.Open(ctx, cfg, log, assembly.Process{})
 			if err == nil {
-				w.inTurn(func() { p.engine, p.mayUpload = e, true })
+				w.inTurn(func() { p.engine = e })
 				err = e.Run(ctx)
 			}
 			w.inTurn(func() {
@@ -122,7 +118,7 @@ func (w *world) awaitExit(nodes []*node) {
 			}
 		})
 		bucket := w.stores["traces"].condition
-		n.hasLeft = grace.Err() == nil && !w.layout.noFlush && n.process.mayUpload &&
+		n.hasLeft = grace.Err() == nil && !w.layout.noFlush &&
 			slices.Contains([]string{bucketUp, bucketSlow, bucketCrawls}, bucket)
 		w.kill(n)
 	}
