@@ -70,7 +70,7 @@ func (w *world) start(dir string) (s *Store, stop func()) {
 	var running sync.WaitGroup
 	running.Go(func() { _ = s.Run(ctx) })
 	running.Go(func() { _ = r.Run(ctx) })
-	time.Sleep(time.Minute)
+	time.Sleep(time.Minute + time.Millisecond) // so that no step of a test happens at the moment of a reading
 	return s, func() { cancel(); running.Wait() }
 }
 
