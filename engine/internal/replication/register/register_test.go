@@ -120,7 +120,7 @@ func (p *process) exchange(ctx context.Context, addr string, ours *peerpb.Record
 	other := p.c.processes[addr]
 	p.c.mu.Unlock()
 	isCut := p.c.cutOff.Load() != nil && (*p.c.cutOff.Load() == addr) != (*p.c.cutOff.Load() == p.id)
-	if other == nil || p.dead.Load() || isCut {
+	if other == nil || other.dead.Load() || p.dead.Load() || isCut {
 		return nil, errors.New("connection refused")
 	}
 	return other.Exchange(ctx, ours)
