@@ -35,6 +35,7 @@ type node struct {
 	disk      *disk     // nil until it starts
 	snapshot  *disk     // nil until a step takes one
 	hasLeft   bool      // it has shut down normally, and could upload its spans
+	isWiped   bool      // it has not started since its disk lost spans
 	lingers   bool      // it has died and is retired, but the ring still has its entry
 	backAt    time.Time // when it last started or stopped hanging
 }

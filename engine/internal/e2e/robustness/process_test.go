@@ -50,7 +50,7 @@ func (w *world) launch(n *node) {
 	cfg.Ingest.Kafka.Network = p.host
 	ctx, terminate := context.WithCancel(virtual.WithEnvironment(w.ctx, environment{p.host, w.stores}))
 	p.terminate = terminate
-	n.process, n.factor, n.backAt, n.hasLeft = p, w.factor, time.Now(), false
+	n.process, n.factor, n.backAt, n.hasLeft, n.isWiped = p, w.factor, time.Now(), false, false
 	if !n.isForeign {
 		w.setCondition(n, running)
 	}

@@ -71,7 +71,8 @@ func (w *world) reassess() {
 	beyond = beyond || !w.kafka.works()
 	hasLoss := p.needsOperator || (w.kafka != nil && w.kafka.mayHaveLost)
 	away := w.nodesWhere(func(n *node) bool {
-		return n.replica && n.isMember() && n.condition != running && !slices.Contains(p.wiped, n)
+		hasSecondDisk := !n.isWiped && !n.hasLeft // it counts beside the lost one
+		return n.replica && n.isMember() && n.condition != running && (hasSecondDisk || !slices.Contains(p.wiped, n))
 	})
 	hasLoss = hasLoss || (len(p.wiped) > 0 && w.isWriteQuorum(append(away, p.wiped...))) // until these return
 	lacksBucket := w.stores["traces"].condition != bucketUp
@@ -100,7 +101,7 @@ func (w *world) reassess() {
 // Kafka has the spans.
 func (w *world) loseDisk(n *node) {
 	if n.replica && !n.hasLeft && !w.layout.kafka {
-		w.promises.wiped = append(w.promises.wiped, n)
+		w.promises.wiped, n.isWiped = append(w.promises.wiped, n), true
 	}
 }
 
