@@ -185,6 +185,7 @@ func (e *Engine) keepRecord(name string, instance *membership.Instance, r *repli
 	c.LongestExport, c.EndLoss = e.cfg.Distributor.Timeout, r.Store().EndNewLoss
 	own := e.register.Keep(c)
 	r.SetRecord(own)
+	instance.SetHasLeft(e.register.HasLeft)
 	e.life.Ready.Add("replaced disks of ring "+name, func() error {
 		if e.tenants.occupancy.Err() != nil { // that is reported, and the records are not read before
 			return nil

@@ -40,6 +40,7 @@ type Config struct {
 	UnregisterOnShutdown bool
 	// AutoForget removes other instances without a heartbeat for this number of timeouts. Zero: never.
 	AutoForget int
+	hasLeft    func(ring.Instance) bool // see [Instance.SetHasLeft]
 	// MaxAhead is how far in the future other nodes accept a heartbeat. An entry that a wrong clock has dated later is
 	// dated back. Zero: never.
 	MaxAhead time.Duration

@@ -55,6 +55,23 @@ func (m *instanceState) forgetSilent(d *ring.Desc, now time.Time, e *effect) {
 	}
 }
 
+// forgetLeftovers removes the entries without a heartbeat whose processes are known to have left. A node that was cut off
+// for longer than tombstones are kept brings such entries back, and each would count against the quorums for ever.
+func (m *instanceState) forgetLeftovers(d *ring.Desc, now time.Time, e *effect) {
+	if m.cfg.hasLeft == nil || !m.cfg.UnregisterOnShutdown {
+		return
+	}
+	for id, inst := range d.Instances {
+		age := now.Sub(time.Unix(inst.Timestamp, 0)).Truncate(time.Second)
+		// An instance that has kept its entry on purpose is LEAVING.
+		if id != m.cfg.ID && inst.State == ring.Active && age > m.cfg.Lookup.HeartbeatTimeout && m.cfg.hasLeft(inst) {
+			delete(d.Instances, id)
+			e.changed = true
+			e.record(EventForgot, id, "silent", age, "because", "it had left the ring, and an outdated view has brought it back")
+		}
+	}
+}
+
 // skipForget reports whether instances without heartbeats must be kept, and why.
 func (m *instanceState) skipForget(silent, members int, now time.Time) (bool, string) {
 	switch {

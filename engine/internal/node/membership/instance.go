@@ -88,6 +88,10 @@ func (i *Instance) Leave(ctx context.Context) error { return i.send(ctx, leave{}
 // SetUnregister overrides the configured UnregisterOnShutdown.
 func (i *Instance) SetUnregister(on bool) { i.unregister.Store(on) }
 
+// SetHasLeft names the evidence that the process of an entry has stopped in good order or was forgotten. The instance
+// then removes such entries if they return. Call it before Run.
+func (i *Instance) SetHasLeft(hasLeft func(ring.Instance) bool) { i.cfg.hasLeft = hasLeft }
+
 // SetMarks publishes further keys in [ring.Instance].Versions, and removes the keys of the last call.
 // It does not block.
 func (i *Instance) SetMarks(marks map[uint64]uint64) {

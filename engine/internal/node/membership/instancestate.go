@@ -115,6 +115,7 @@ func (m instanceState) step(action any, d *ring.Desc, now time.Time, rng *rand.R
 	m.checkOwnHeartbeat(cur, found, now)
 	m.write(d, cur, found, now, &e)
 	if m.phase == phaseActive {
+		m.forgetLeftovers(d, now, &e)
 		m.forgetSilent(d, now, &e)
 	}
 	return m, e, nil

@@ -32,6 +32,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
 	"github.com/ringctl/ringctl/engine/internal/replication/replica"
 	"github.com/ringctl/ringctl/engine/internal/support/census"
+	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 	"github.com/ringctl/ringctl/internal/support/slowlock"
 )
@@ -156,6 +157,14 @@ func mayHold(h *ringapi.Holder) bool {
 // isUsed reports whether any disk is known to have stored spans. The caller holds mu.
 func (r *Register) isUsed() bool {
 	return slices.ContainsFunc(slices.Collect(maps.Values(r.records)), func(rec *record) bool { return rec.count > 0 })
+}
+
+// HasLeft reports whether the replica of a ring entry has stopped in good order, or has been out of its ring.
+func (r *Register) HasLeft(i ring.Instance) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	rec := r.records[ringapi.DiskOf(&i)]
+	return rec != nil && rec.State != ringapi.HolderEmpty && (rec.Stopped || rec.State != ringapi.HolderHolds)
 }
 
 // IsBlind reports whether this process has neither read the bucket nor learned of a disk that has stored spans.
