@@ -183,6 +183,9 @@ func (e *Engine) keepRecord(name string, instance *membership.Instance, r *repli
 	c.Dir, c.Publish, c.Addr = filepath.Join(e.cfg.Storage.Trace.WAL.Path, name), instance.SetMarks, e.rings.Addr
 	c.Replica, c.Pushed, c.Damaged = r, r.Store(), r.Store().HasFoundDamage()
 	c.LongestExport, c.EndLoss = e.cfg.Distributor.Timeout, r.Store().EndNewLoss
+	// A node that has given way to another installation takes no spans, and its open record would stop that one's queries.
+	isUsed := c.Expects
+	c.Expects = func() bool { return isUsed() && e.tenants.occupancy.Err() == nil }
 	own := e.register.Keep(c)
 	r.SetRecord(own)
 	instance.SetHasLeft(e.register.HasLeft)
