@@ -127,8 +127,8 @@ func (o *Occupancy) Await(ctx context.Context) error {
 // SawSigns reports whether the bucket has had the sign of any other process. Release 0.7.0 writes none.
 func (o *Occupancy) SawSigns() bool { return o != nil && o.sawSigns.Load() }
 
-// After delays a service until the process may work on the bucket. A stop waits for the first check, because the service
-// may have last work to do, such as the record of an upload.
+// After delays a service until the process may work on the bucket. A stop waits for the first check, because the
+// service may have last work to do, such as the record of an upload.
 func (o *Occupancy) After(run func(context.Context) error) func(context.Context) error {
 	if o == nil {
 		return run

@@ -55,8 +55,8 @@ func (m *instanceState) forgetSilent(d *ring.Desc, now time.Time, e *effect) {
 	}
 }
 
-// forgetLeftovers removes the entries without a heartbeat whose processes are known to have left. A node that was cut off
-// for longer than tombstones are kept brings such entries back, and each would count against the quorums for ever.
+// forgetLeftovers removes the entries without a heartbeat whose processes are known to have left. A node that was cut
+// off for longer than tombstones are kept brings such entries back, and each would count against the quorums for ever.
 func (m *instanceState) forgetLeftovers(d *ring.Desc, now time.Time, e *effect) {
 	if m.cfg.hasLeft == nil || !m.cfg.UnregisterOnShutdown {
 		return
