@@ -259,7 +259,9 @@ func (o *Own) update() {
 		h = holding(h, pushed.union(fromKafka), spread)
 	case expects: // before the first push too, so that no disk can take spans and vanish unnoticed
 		spans, spread := fromKafka, ringapi.SpreadOf(&h)
-		if !isOpen(&h) { // only a push shows that there are single copies; a ring may be small because gossip is late
+		if o.isAlone() { // the bucket must know that before the first push, at which it may be down
+			spread = o.spread
+		} else if !isOpen(&h) { // only a push shows that there are single copies; a ring may be small because gossip is late
 			spread = ringapi.Spread{Copies: 2}
 		}
 		if spans.isEmpty() && !h.To.IsZero() { // an idle replica changes nothing
@@ -278,6 +280,16 @@ func (o *Own) update() {
 		h.KeysPercent = now.KeysPercent()
 	}
 	o.change(h)
+}
+
+// isAlone reports whether neither the ring nor the bucket has shown a partner for a while. The caller holds mu.
+func (o *Own) isAlone() bool {
+	for disk, rec := range o.r.records {
+		if disk != o.id.disk && mayHold(&rec.Holder) && isPartner(&rec.Holder, &o.cfg.Holder) {
+			return false
+		}
+	}
+	return o.spread.Copies == 1 && !o.r.readAt.IsZero() && time.Since(o.weakAt) >= closerDelay
 }
 
 // lastRecord returns the last record of the spans on this disk, at the start from the last process. It
