@@ -116,6 +116,7 @@ var readings = []reading{
 
 // TestMarginsAgreeWithCanStop reads every sentence and number about a margin in random clusters, and asks can-stop.
 func TestMarginsAgreeWithCanStop(t *testing.T) {
+	testsize.NotShort(t)
 	read := make([]int, len(readings))
 	for seed := range uint64(testsize.Of(4000)) {
 		w := randomWorld(rand.New(rand.NewPCG(seed, 111)))

@@ -108,6 +108,7 @@ var quoted = regexp.MustCompile("(?m)(?:`|^ {4}(?:[a-z].* & )?)ringctl ([^`\n]+)
 
 // TestManualParses checks the commands in the manual and in the repairs of the doctor.
 func TestManualParses(t *testing.T) {
+	testsize.NotShort(t)
 	files, err := filepath.Glob("../../../docs/doctor/*.md")
 	if err != nil {
 		t.Fatal(err)

@@ -17,6 +17,7 @@ import (
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/internal/testing/script"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 func testEnv(args ...string) (Env, *bytes.Buffer, *bytes.Buffer) {
@@ -37,6 +38,7 @@ func each(c *cobra.Command, f func(*cobra.Command)) {
 
 // TestHelp compares the help of every command with testdata/help; -rewrite writes them.
 func TestHelp(t *testing.T) {
+	testsize.NotShort(t)
 	env, _, _ := testEnv()
 	var paths [][]string
 	each(newRootCommand(cli.NewFactory(env)),

@@ -53,6 +53,7 @@ func (d *straddler) Span(raw []byte) error {
 
 // The range ends or begins where a block does, so the other spans of its traces are in blocks or heads that it misses.
 func TestTracesAreWholeBeyondTheRange(t *testing.T) {
+	testsize.NotShort(t)
 	for seed := range int64(12 + testsize.Of(36)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			r := rand.New(rand.NewSource(seed))

@@ -238,6 +238,7 @@ func parsed(t *testing.T, text string) *traceql.Query {
 // Spans arrive in three waves, and each trace gets some of every wave. So new recent spans meet blocks that earlier
 // queries have checked, and new blocks meet recent spans that they have checked.
 func TestUnusualTracesAgainstReference(t *testing.T) {
+	testsize.NotShort(t)
 	for seed := range int64(2 + testsize.Of(8)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			r := rand.New(rand.NewSource(seed))

@@ -483,6 +483,7 @@ func TestTheModelGivesNoWrongResult(t *testing.T) {
 }
 
 func TestTheModelNeedsEachPartOfTheDesign(t *testing.T) {
+	testsize.NotShort(t)
 	for _, m := range []design{
 		{evidence: true, ask: true, joins: true}, {evidence: true, ask: true, weakens: true},
 		{fence: true, evidence: true, joins: true}, {fence: true, evidence: true, ask: true, trustsBucket: true, joins: true},

@@ -147,6 +147,7 @@ func randomRequest(t *testing.T, r *rand.Rand) (name string, run func([]columnar
 }
 
 func TestShortcutsChangeNoResult(t *testing.T) {
+	testsize.NotShort(t)
 	t.Run("summaries", testSummariesChangeNoResult)
 	t.Run("segments", testSegmentsChangeNoResult)
 }
