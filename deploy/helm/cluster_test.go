@@ -128,7 +128,7 @@ func TestSingle(t *testing.T) {
 	receiver, api := "http://"+address(t, "tempod", "4318"), "http://"+address(t, "tempod", "3200")
 	awaitTrace(t, &load{receiver: receiver, api: api, http: http.DefaultClient})
 	t.Logf("helm install: ready after %.1f s, first trace found after %.1f s", ready.Seconds(), time.Since(began).Seconds())
-	l := startLoad(t, http.DefaultClient, "", receiver, api)
+	l := startLoad(t, http.DefaultClient, "", receiver, api, 2)
 	l.awaitAcks(t, 50)
 	deletePods(t, "tempod-0")
 	kubectl(t, "rollout", "status", "statefulset/tempod", "--timeout=2m")
@@ -298,7 +298,7 @@ func TestCluster(t *testing.T) {
 	usage := newUsage(t, client)
 	usage.report("idle")
 	for _, tenant := range []string{"replicated", "partitions", "kafka"} {
-		c.loads = append(c.loads, startLoad(t, client, tenant, receiver, api))
+		c.loads = append(c.loads, startLoad(t, client, tenant, receiver, api, 2))
 	}
 	const ingesters = "traces-tempod-ingester"
 	liveStores := []string{"traces-tempod-live-store-zone-0", "traces-tempod-live-store-zone-1", "traces-tempod-live-store-zone-2"}

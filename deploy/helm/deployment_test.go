@@ -34,7 +34,7 @@ func TestDeploymentOfIngesters(t *testing.T) {
 	began, first := time.Now(), &load{http: http.DefaultClient, receiver: receiver, api: api}
 	awaitTrace(t, first)
 
-	l, counts := startLoad(t, http.DefaultClient, "", receiver, api), 0
+	l, counts := startLoad(t, http.DefaultClient, "", receiver, api, 2), 0
 	ctx, stop := context.WithCancel(t.Context())
 	l.running.Go(func() {
 		l.every(ctx, 500*time.Millisecond, func(ctx context.Context) {

@@ -105,7 +105,7 @@ func TestGuardedDrain(t *testing.T) {
 	startLoads := func() (loads []*load) {
 		for _, tenant := range []string{"replicated", "partitions"} {
 			awaitTrace(t, &load{tenant: tenant, receiver: receiver, api: api, http: client})
-			loads = append(loads, startLoad(t, client, tenant, receiver, api))
+			loads = append(loads, startLoad(t, client, tenant, receiver, api, 1))
 		}
 		for _, l := range loads {
 			l.awaitAcks(t, 30)

@@ -38,7 +38,7 @@ func TestGuardConfirmsUploads(t *testing.T) {
 	receiver := "http://" + address(t, "traces-tempod-distributor", "4318")
 	api := "http://" + address(t, "traces-tempod", "3200")
 	awaitTrace(t, &load{tenant: "shop", receiver: receiver, api: api, http: client})
-	l := startLoad(t, client, "shop", receiver, api)
+	l := startLoad(t, client, "shop", receiver, api, 2)
 	l.awaitAcks(t, 30)
 	awaitDecision := func(zone, want string) {
 		t.Helper()

@@ -45,11 +45,11 @@ type stepCounts struct {
 	refused                error // why the last attempt that failed did not export its trace
 }
 
-// startLoad sends about 10 traces per second until stop is called.
-func startLoad(t *testing.T, client *http.Client, tenant, receiver, api string) *load {
+// startLoad sends until stop is called. Each sender exports about five traces per second.
+func startLoad(t *testing.T, client *http.Client, tenant, receiver, api string, senders int) *load {
 	ctx, cancel := context.WithCancel(t.Context())
 	l := &load{tenant: tenant, receiver: receiver, api: api, cancel: cancel, http: client}
-	for range 2 {
+	for range senders {
 		l.running.Go(func() { l.every(ctx, 200*time.Millisecond, l.send) })
 	}
 	l.running.Go(func() { l.every(ctx, 300*time.Millisecond, l.readRandom) })

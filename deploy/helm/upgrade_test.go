@@ -24,7 +24,7 @@ func TestUpgradeFromThePreviousRelease(t *testing.T) {
 	defer run(t, "helm", "uninstall", release)
 	receiver, api := "http://"+address(t, "up-tempod-distributor", "4318"), "http://"+address(t, "up-tempod", "3200")
 	awaitTrace(t, &load{http: http.DefaultClient, receiver: receiver, api: api})
-	c := &cluster{t: t, loads: []*load{startLoad(t, http.DefaultClient, "", receiver, api)}}
+	c := &cluster{t: t, loads: []*load{startLoad(t, http.DefaultClient, "", receiver, api, 2)}}
 
 	out, err := exec.CommandContext(t.Context(), "helm", "upgrade", release, "tempod", "-f", values).CombinedOutput()
 	if err == nil || !strings.Contains(string(out), "--set tls.mode=accept") {
