@@ -35,6 +35,13 @@ func (p positions) lower(partition int32, offset int64) {
 // Assigned prepares for reading partitions whose last record lies before ends. Saved positions beyond that belong to an
 // earlier topic of the same name.
 func (g *Generator) Assigned(ends map[int32]int64) {
+	g.mu.Lock()
+	for partition, end := range ends {
+		if g.read[partition] > end {
+			delete(g.read, partition)
+		}
+	}
+	g.mu.Unlock()
 	for _, i := range g.instances() {
 		i.mu.Lock()
 		for partition, end := range ends {
@@ -89,6 +96,9 @@ func (g *Generator) consume(ctx context.Context, spans SpanLog) {
 // count counts the spans of a record, unless the saved counters contain them already.
 func (g *Generator) count(e spanlog.Entry) {
 	partition := e.Section.Partition
+	if g.hasRead(partition, e.Offset) {
+		return
+	}
 	otlp, err := spanlog.Decode(nil, e.Value)
 	if err == nil && len(otlp) > 0 {
 		var i *instance
@@ -106,6 +116,14 @@ func (g *Generator) count(e spanlog.Entry) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.read[partition] = e.Offset + 1
+}
+
+// hasRead reports whether a record lies before the position of its partition. The Kafka client can repeat such records
+// after a change of the leader. Another generator may have counted them, so the tenants' own positions do not suffice.
+func (g *Generator) hasRead(partition int32, offset int64) bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return offset < g.read[partition]
 }
 
 // savedPositions returns the offset up to which the saved counters contain the spans of each partition that is read.

@@ -173,6 +173,26 @@ func TestReleaseCommitsAllCounts(t *testing.T) {
 	}
 }
 
+// The Kafka client can step back after a change of the leader, to records that another generator has counted.
+func TestRecordsBeforeThePositionAreNotCounted(t *testing.T) {
+	g := open(t, t.TempDir(), &samples{})
+	var e spanlog.Encoder
+	read := func(tenantID string, offset int) {
+		e.Add(trace.ID{15: 1}, export(offset, 1))
+		g.count(spanlog.Entry{Offset: int64(offset), Tenant: tenantID, Value: e.Take()})
+	}
+	read("a", 6)
+	read("b", 4)
+	if got := len(g.instances()); got != 1 {
+		t.Errorf("got counters for %d tenants, want only those of the first one", got)
+	}
+	var got map[int32]int64
+	g.Release([]int32{0}, func(offsets map[int32]int64) { got = offsets })
+	if got[0] != 7 {
+		t.Errorf("committed the offset %d, want 7", got[0])
+	}
+}
+
 // The counters of a tenant are written when they change, and only then. Its samples are sent in any case.
 func TestIdleTenantIsNotSavedAgain(t *testing.T) {
 	sent := &samples{}

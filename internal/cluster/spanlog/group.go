@@ -57,7 +57,8 @@ func (c *Client) Join(cfg GroupConfig) (*Group, error) {
 	g.awaitsFormer.Store(cfg.Former != "")
 	kafka, err := kgo.NewClient(append(c.options[:len(c.options):len(c.options)],
 		kgo.ConsumerGroup(cfg.Group), kgo.ConsumeTopics(c.cfg.Topic), kgo.InstanceID(cfg.Member), kgo.SessionTimeout(memberTimeout), kgo.Balancers(balancer{kgo.CooperativeStickyBalancer(), g}),
-		kgo.ConsumeResetOffset(g.since()), kgo.AdjustFetchOffsetsFn(g.startOffsets), kgo.DisableAutoCommit(), kgo.BlockRebalanceOnPoll(),
+		kgo.ConsumeStartOffset(g.since()), kgo.AdjustFetchOffsetsFn(g.startOffsets),
+		kgo.DisableAutoCommit(), kgo.BlockRebalanceOnPoll(),
 		kgo.OnPartitionsAssigned(g.assigned), kgo.OnPartitionsRevoked(g.revoked), kgo.OnPartitionsLost(g.lost),
 		kgo.FetchMaxPartitionBytes(fetchBytes), kgo.FetchMaxBytes(4*fetchBytes), kgo.FetchMaxWait(time.Second),
 		kgo.FetchIsolationLevel(kgo.ReadCommitted()))...)
@@ -165,6 +166,8 @@ func (g *Group) lost(_ context.Context, _ *kgo.Client, topics map[string][]int32
 
 // Poll returns records of the assigned partitions, of whose sections only the partition is known. It waits for them for up to a
 // second. Partitions are not assigned anew before the next call.
+//
+// Records can come again, because the client steps back by a minute if a new leader cannot confirm its position.
 func (g *Group) Poll(ctx context.Context) ([]Entry, error) {
 	g.kafka.AllowRebalance()
 	if n := g.client.recreated.Load(); n != g.recreated {

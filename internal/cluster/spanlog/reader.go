@@ -6,8 +6,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
@@ -19,8 +21,9 @@ type Entry struct {
 	Tenant  string
 	Value   []byte // see Decode
 	Closes  bool   // the section ends with this record, which has no spans
-	// Missing is the number of records before this one that Kafka no longer has. It is negative if Kafka has lost the
-	// end of the log, and uses its offsets again. Unless it is 0, the section before has ended early.
+	// Missing is the number of records before this one that Kafka no longer has. Unless it is 0, the section before has
+	// ended early. It is negative if a broker has said that the log has lost its end. The entry is then no record, and
+	// the last one of its reader: Offset is where Kafka begins to use the offsets again.
 	Missing int64
 	Behind  int64 // records that follow in the partition; only a Group knows
 }
@@ -38,7 +41,8 @@ type Reader struct {
 	section   Section
 	closed    bool // the section has ended
 	pending   []*kgo.Record
-	recreated int64 // of the client when the reader began
+	lostEnd   *Entry // see Entry.Missing
+	recreated int64  // of the client when the reader began
 	// truncations counts the truncations of the partition before the reader began.
 	truncations int
 }
@@ -50,15 +54,28 @@ func (c *Client) Read(partition int32, from int64) (*Reader, error) {
 	if a == nil || a.refusal != nil {
 		return nil, cmp.Or(c.refusal(), ErrNoTopic)
 	}
+	kafka, err := c.consume(partition, from)
+	if err != nil {
+		return nil, err
+	}
+	return &Reader{client: c, kafka: kafka, partition: partition, next: from, recreated: c.recreated.Load(),
+		truncations: a.ledger.entry(partition).known.Truncations}, nil
+}
+
+// consume returns a Kafka client that reads a partition from an offset.
+//
+// By default, the client steps back whenever a broker cannot confirm its position, for example after a change of the
+// leader. That would look like a loss, so the client must stay where it is. It then reports only what brokers have said.
+func (c *Client) consume(partition int32, from int64) (*kgo.Client, error) {
 	kafka, err := kgo.NewClient(append(c.options[:len(c.options):len(c.options)],
 		kgo.ConsumePartitions(map[string]map[int32]kgo.Offset{c.cfg.Topic: {partition: kgo.NewOffset().At(from)}}),
+		kgo.ConsumeResetOffset(kgo.NoResetOffset()),
 		kgo.FetchMaxPartitionBytes(fetchBytes), kgo.FetchMaxWait(time.Second),
 		kgo.FetchIsolationLevel(kgo.ReadCommitted()))...)
 	if err != nil {
 		return nil, fmt.Errorf("kafka: read partition %d: %w", partition, err)
 	}
-	return &Reader{client: c, kafka: kafka, partition: partition, next: from, recreated: c.recreated.Load(),
-		truncations: a.ledger.entry(partition).known.Truncations}, nil
+	return kafka, nil
 }
 
 // Close ends the connections of the reader.
@@ -76,29 +93,18 @@ var ErrNewTopic = errors.New("kafka: the topic was created again")
 // Next returns the next record. It waits until there is one or ctx ends.
 func (r *Reader) Next(ctx context.Context) (Entry, error) {
 	for len(r.pending) == 0 {
-		poll, cancel := context.WithTimeout(ctx, time.Second)
-		fetches := r.kafka.PollFetches(poll)
-		idle := poll.Err() != nil
-		cancel()
-		if r.recreated != r.client.recreated.Load() {
-			return Entry{}, ErrNewTopic
+		if r.lostEnd != nil {
+			return *r.lostEnd, nil
 		}
-		if err := r.client.refusal(); err != nil {
+		if err := r.poll(ctx); err != nil {
 			return Entry{}, err
-		}
-		r.pending = fetches.Records() // a later call returns them if ctx has ended
-		if err := ctx.Err(); err != nil {
-			return Entry{}, err
-		}
-		if err := fetches.Err(); err != nil && len(r.pending) == 0 && !idle {
-			return Entry{}, fmt.Errorf("kafka: read partition %d at offset %d: %w", r.partition, r.next, err)
 		}
 	}
 	record := r.pending[0]
 	r.pending = r.pending[1:]
 	missing := record.Offset - r.next
 	if missing != 0 {
-		r.client.log.Error("Kafka no longer has the records between these offsets; retention is too short or the log was truncated",
+		r.client.log.Error("Kafka no longer has the records between these offsets; its retention may be too short",
 			"partition", r.partition, "expected", r.next, "found", record.Offset)
 	}
 	r.next = record.Offset + 1
@@ -112,4 +118,71 @@ func (r *Reader) Next(ctx context.Context) (Entry, error) {
 	r.closed = closes
 	return Entry{Section: r.section, Offset: record.Offset, Time: record.Timestamp, Tenant: tenantID, Value: record.Value,
 		Closes: closes, Missing: missing}, nil
+}
+
+// poll waits for up to a second for records, or for a broker to say that records are lost.
+func (r *Reader) poll(ctx context.Context) error {
+	wait, cancel := context.WithTimeout(ctx, time.Second)
+	fetches := r.kafka.PollFetches(wait)
+	isIdle := wait.Err() != nil
+	cancel()
+	if r.recreated != r.client.recreated.Load() {
+		return ErrNewTopic
+	}
+	if err := r.client.refusal(); err != nil {
+		return err
+	}
+	for _, failed := range fetches.Errors() {
+		// The new leader has said where its log departs from the records that the reader has seen.
+		if loss, ok := errors.AsType[*kgo.ErrDataLoss](failed.Err); ok {
+			r.endAt(loss.ResetTo)
+			return nil
+		}
+	}
+	// A later call returns the records if ctx has ended.
+	r.pending = slices.DeleteFunc(fetches.Records(), func(record *kgo.Record) bool { return record.Offset < r.next })
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	err := fetches.Err()
+	if errors.Is(err, kerr.OffsetOutOfRange) && len(r.pending) == 0 {
+		return r.relocate(ctx)
+	}
+	if err != nil && len(r.pending) == 0 && !isIdle {
+		return fmt.Errorf("kafka: read partition %d at offset %d: %w", r.partition, r.next, err)
+	}
+	return nil
+}
+
+// relocate continues after a broker has said that the log does not have the reader's position. Either the retention has
+// passed that position, or the log has lost its end.
+func (r *Reader) relocate(ctx context.Context) error {
+	all, err := r.client.extents(ctx)
+	if err != nil {
+		return err
+	}
+	extent, ok := all[r.partition]
+	if !ok {
+		return fmt.Errorf("kafka: read partition %d at offset %d: %w", r.partition, r.next, kerr.OffsetOutOfRange)
+	}
+	if extent.Begin <= r.next {
+		r.endAt(extent.End)
+		return nil
+	}
+	kafka, err := r.client.consume(r.partition, extent.Begin)
+	if err != nil {
+		return err
+	}
+	r.kafka.Close()
+	r.kafka = kafka
+	return nil
+}
+
+// endAt ends the reader because the log has lost the records from an offset on. New records may have filled the log
+// up again before the broker named that offset, but at least the last record that the reader has seen was lost.
+func (r *Reader) endAt(offset int64) {
+	offset = min(offset, r.next-1)
+	r.client.log.Error("a broker reports that the partition has lost its last records",
+		"partition", r.partition, "read", r.next, "end", offset)
+	r.lostEnd = &Entry{Section: Section{Partition: r.partition, Start: -1}, Offset: offset, Missing: offset - r.next}
 }

@@ -233,16 +233,17 @@ func (c *cluster) buildAll(b *Builder, meanwhile func()) {
 // TestFaults causes what goes wrong with a log, and then counts the spans in blocks.
 func TestFaults(t *testing.T) {
 	for _, tt := range []struct {
-		name  string
-		cause func(c *cluster, at time.Time) (lost int, meanwhile func())
+		name      string
+		marksLoss bool
+		cause     func(c *cluster, at time.Time) (lost int, meanwhile func())
 	}{
-		{"leaders move", func(c *cluster, _ time.Time) (int, func()) {
+		{"leaders move", false, func(c *cluster, _ time.Time) (int, func()) {
 			if c.fake == nil {
 				c.t.Skip("the tests of processes kill real brokers")
 			}
 			return 0, c.fake.ShufflePartitionLeaders
 		}},
-		{"retention deletes records that are in no block", func(c *cluster, _ time.Time) (int, func()) {
+		{"retention deletes records that are in no block", true, func(c *cluster, _ time.Time) (int, func()) {
 			var o kadm.Offsets
 			o.Add(kadm.Offset{Topic: c.config.Topic, Partition: 0, At: 4, LeaderEpoch: -1})
 			if _, err := kadm.NewClient(c.kafka).DeleteRecords(c.t.Context(), o); err != nil {
@@ -250,13 +251,13 @@ func TestFaults(t *testing.T) {
 			}
 			return 4, func() {}
 		}},
-		{"the log ends before the committed offset", func(c *cluster, _ time.Time) (int, func()) {
+		{"the log ends before the committed offset", true, func(c *cluster, _ time.Time) (int, func()) {
 			if _, err := c.spans.Commit(c.t.Context(), 0, c.progress(), 1000, time.Now()); err != nil {
 				c.t.Fatal(err)
 			}
 			return 0, func() {}
 		}},
-		{"a tool moves the offset to the end", func(c *cluster, _ time.Time) (int, func()) {
+		{"a tool moves the offset to the end", false, func(c *cluster, _ time.Time) (int, func()) {
 			var o kadm.Offsets
 			o.Add(kadm.Offset{Topic: c.config.Topic, Partition: 0, At: 10, LeaderEpoch: -1})
 			group := "tempod." + c.config.Topic + "." + spanlog.BuilderGroup
@@ -265,7 +266,7 @@ func TestFaults(t *testing.T) {
 			}
 			return 0, func() {}
 		}},
-		{"compaction leaves a gap", func(c *cluster, at time.Time) (int, func()) {
+		{"compaction leaves a gap", true, func(c *cluster, at time.Time) (int, func()) {
 			if c.fake == nil {
 				c.t.Skip("a real broker compacts when it likes")
 			}
@@ -279,7 +280,7 @@ func TestFaults(t *testing.T) {
 			c.fake.Compact()
 			return 10, func() {}
 		}},
-		{"a clock is ahead", func(c *cluster, at time.Time) (int, func()) {
+		{"a clock is ahead", false, func(c *cluster, at time.Time) (int, func()) {
 			c.write(0, "a", time.Now().Add(50*time.Minute), 1)
 			c.write(0, "a", at, 1)
 			return 0, func() {}
@@ -298,8 +299,8 @@ func TestFaults(t *testing.T) {
 			if got := testutil.ToFloat64(b.metrics.lost.WithLabelValues("0")); got != float64(lost) {
 				t.Errorf("%v records counted as lost, want %d", got, lost)
 			}
-			if want := lost > 0 || c.progress().Truncations > 0; (c.losses.Load() > 0) != want {
-				t.Errorf("%d losses are marked, want some: %t", c.losses.Load(), want)
+			if got := c.losses.Load(); (got > 0) != tt.marksLoss {
+				t.Errorf("%d losses are marked, want some: %t", got, tt.marksLoss)
 			}
 			if got := c.stored(); got != c.written-lost {
 				t.Errorf("%d spans in blocks, want %d", got, c.written-lost)

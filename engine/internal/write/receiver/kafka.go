@@ -45,9 +45,9 @@ func (r *Receiver) openKafka(cfg KafkaConfig) (server, error) {
 	if err != nil {
 		return server{}, err
 	}
-	// If the records at an offset have expired, the oldest records that are left come next.
-	options = append(options, kgo.WithHooks(connectionLog{r.refusals}), kgo.MaxConcurrentFetches(1),
-		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))
+	// The client's default for a lost position fits. If the records at an offset have expired, the oldest records that
+	// are left come next. If a new leader cannot confirm the position, the client repeats a minute, not the whole topic.
+	options = append(options, kgo.WithHooks(connectionLog{r.refusals}), kgo.MaxConcurrentFetches(1))
 	k := &kafkaReader{r: r, cfg: cfg, opened: make(chan struct{}), wake: make(chan struct{}, 1),
 		turns:    semaphore.NewWeighted(maxCatchingUp),
 		progress: progress{partitions: map[topicPartition]*assignment{}, catchingUp: map[string]bool{}},
