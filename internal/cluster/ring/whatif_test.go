@@ -158,8 +158,8 @@ func TestSpreadMinimizingIsEven(t *testing.T) {
 }
 
 func TestRandomTokens(t *testing.T) {
-	rng := rand.New(rand.NewPCG(1, 1))
-	taken := ring.RandomTokens(1000, nil, rng)
+	taken := ring.RandomTokens(1000, nil, rand.New(rand.NewPCG(1, 1)))
+	rng := rand.New(rand.NewPCG(1, 1)) // draws all taken tokens first
 	got := ring.RandomTokens(1000, taken, rng)
 	if len(got) != 1000 || !slices.IsSorted(got) {
 		t.Fatalf("%d tokens, sorted %v", len(got), slices.IsSorted(got))
