@@ -11,7 +11,7 @@ TIMEOUT ?= 20m
 # Packages, and tests of one package, that `make test` runs at once.
 JOBS ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 2)))
 # `make lint` checks the shape of the lines that this commit does not have.
-LINES_SINCE := f8b4636
+LINES_SINCE := 3ad088d8
 # Tag and architecture of `make image`.
 VERSION ?= $(shell sed -n 's/^appVersion: //p' deploy/helm/tempod/Chart.yaml)
 ARCH    ?= $(shell $(GO) env GOARCH)
@@ -28,7 +28,7 @@ GO_BUILD = GOGC=300 $(GO) build
 GO_TEST  = GOGC=300 RINGCTL_TEST_BIN=$(abspath $(BIN)) $(GO) test $(TESTFLAGS) -timeout $(TIMEOUT)
 
 .DEFAULT_GOAL := help
-.PHONY: help site reference image image-ringctl generated pictures page-picture terminal-test build demo test test-long check race bench bench-go lint layers fuzz release-check clean
+.PHONY: help site reference image image-ringctl generated pictures page-picture terminal-test build demo test test-long check race bench bench-go lint layers vulnerabilities fuzz release-check clean
 
 help: ## list the targets
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  make %-14s %s\n", $$1, $$2}'
@@ -77,6 +77,9 @@ lint: ## run golangci-lint, and check new lines and the wording of comments, mes
 	golangci-lint run ./...
 	$(GO) run -C .ci/check . lines $(CURDIR) $(LINES_SINCE)
 	RINGCTL_TEST_LONG=1 $(GO) test -run TestLanguage ./docs
+
+vulnerabilities: ## look for known vulnerabilities in the code that the programs call, also in Go's library
+	$(GO) run golang.org/x/vuln/cmd/govulncheck@v1.11.0 ./cmd/...
 
 check: lint layers race ## run everything a change must pass
 

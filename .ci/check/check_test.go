@@ -85,7 +85,8 @@ func TestAliasedTypesMayMove(t *testing.T) {
 func TestLines(t *testing.T) {
 	long := func(n int) string { return "// " + strings.Repeat("é", n-3) + "\n" }
 	inIf := func(s string) string { return "func f() {\n\tif " + s + "; ok {\n\t}\n}\n" }
-	dir := module(t, "old.go", "package m\n"+long(200)+inIf("old.n++"))
+	inFunc := func(s string) string { return "func f() {\n\t" + s + "\n}\n" }
+	dir := module(t, "old.go", "package m\n"+long(200)+inIf("old.n++")+inFunc("p, q := 1, 2\nx = a && b &&\nc"))
 	for _, command := range []string{"init -q", "add .", "-c user.name=t -c user.email=t@localhost commit -qm old"} {
 		if _, err := git(dir, strings.Fields(command)...); err != nil {
 			t.Fatal(err)
@@ -100,6 +101,21 @@ func TestLines(t *testing.T) {
 		inIf("x.n++"):          "new.go:3: a field",
 		inIf("x.n, err = g()"): "a field",
 		inIf("x.m[k] = 1"):     "a field",
+
+		inFunc("x = a && b || c && d"):                 "",
+		inFunc("x = a && b || c && d && e"):            "new.go:3: a condition has 5 operands",
+		inFunc("x = a && !(b || c || (d && e))"):       "5 operands",
+		inFunc("x = a && b &&\nc && d && e"):           "5 operands", // only its second line is new
+		inFunc("x = a && b && g(c && d && e)"):         "",
+		inFunc("x = 1 + 2 + 3 + 4 + 5"):                "",
+		inFunc("p, q := 1, 2"):                         "", // old
+		inFunc("a, b := 1, 2"):                         "new.go:3: several values",
+		inFunc("a, b = b, g()"):                        "several values",
+		inFunc("var a, b = 1, 2"):                      "several values",
+		inIf("a, b := g(), h()"):                       "several values",
+		inFunc("a[i], a[k] = a[k], a[i]"):              "",
+		inFunc("a, b := g()"):                          "",
+		inFunc("for i, k := 0, n; ; i, k = i+1, k {}"): "",
 	} {
 		if err := os.WriteFile(filepath.Join(dir, "new.go"), []byte("package m\n"+text), 0o600); err != nil {
 			t.Fatal(err)

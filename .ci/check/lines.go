@@ -67,47 +67,21 @@ func checkFile(name, source string, old map[string]bool) error {
 	}
 	lines := strings.Split(source, "\n")
 	var problems []error
-	report := func(line int, what string) {
-		if !old[words(lines[line-1])] {
-			problems = append(problems, fmt.Errorf("%s:%d: %s", name, line, what))
+	isNew := func(line string) bool { return !old[words(line)] }
+	report := func(first, last int, what string) {
+		if slices.ContainsFunc(lines[first-1:last], isNew) {
+			problems = append(problems, fmt.Errorf("%s:%d: %s", name, first, what))
 		}
 	}
 	for i, line := range lines {
 		// The spaces with which gofmt aligns a line depend on its neighbours, so they do not count.
 		indent := len(line) - len(strings.TrimLeft(line, "\t"))
 		if n := indent + utf8.RuneCountInString(words(line)); n > maxColumns {
-			report(i+1, fmt.Sprintf("%d columns; the maximum is %d", n, maxColumns))
+			report(i+1, i+1, fmt.Sprintf("%d columns; the maximum is %d", n, maxColumns))
 		}
 	}
-	for node := range ast.Preorder(file) {
-		if statement, ok := node.(*ast.IfStmt); ok && assignsField(statement.Init) {
-			line := positions.Position(statement.Pos()).Line
-			report(line, "a field is assigned in the header of an if; assign it before")
-		}
+	for _, f := range findPacked(file) {
+		report(positions.Position(f.from).Line, positions.Position(f.to).Line, f.text)
 	}
 	return errors.Join(problems...)
-}
-
-// assignsField reports whether a statement changes a field, or an element of one.
-func assignsField(s ast.Stmt) bool {
-	var targets []ast.Expr
-	switch s := s.(type) {
-	case *ast.AssignStmt:
-		targets = s.Lhs
-	case *ast.IncDecStmt:
-		targets = []ast.Expr{s.X}
-	}
-	return slices.ContainsFunc(targets, isField)
-}
-
-func isField(x ast.Expr) bool {
-	switch x := ast.Unparen(x).(type) {
-	case *ast.SelectorExpr:
-		return true
-	case *ast.IndexExpr:
-		return isField(x.X)
-	case *ast.StarExpr:
-		return isField(x.X)
-	}
-	return false
 }
