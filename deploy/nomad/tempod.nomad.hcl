@@ -33,7 +33,7 @@ job "tempod" {
       kill_timeout = "60s"
 
       config {
-        image = "ghcr.io/ringctl/tempod:0.8.0" # Nomad would always pull the tag latest
+        image = "ghcr.io/ringctl/tempod:0.9.0" # Nomad would always pull the tag latest
         ports = ["http", "otlp_grpc", "otlp_http"]
         args  = ["--config.file=/local/tempod.yaml", "--data.dir=/data", "--listen.address=0.0.0.0"]
       }

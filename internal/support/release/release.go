@@ -7,7 +7,7 @@ import (
 )
 
 // Number is also in the changelog, both charts and the Nomad job.
-const Number = "0.8.0"
+const Number = "0.9.0"
 
 // untagged matches the versions that the go command makes up for a commit without a tag.
 var untagged = regexp.MustCompile(`\d{14}-[0-9a-f]{12}`)

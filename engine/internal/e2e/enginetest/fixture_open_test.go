@@ -57,6 +57,9 @@ func TestStoredDataOpensWhole(t *testing.T) {
 			if f.HasBackup {
 				t.Run("backup", f.checkBackup)
 			}
+			if f.Cluster != nil {
+				t.Run("cluster", unpackFixture(t, path).checkCluster) // the other checks have changed their copy
+			}
 		})
 	}
 }
@@ -138,6 +141,12 @@ func (f *fixture) checkShortcuts(t *testing.T) {
 
 // checkDataDirectory starts tempod on the directory of the killed process, and on a broker with the same records.
 func (f *fixture) checkDataDirectory(t *testing.T) {
+	settings := fixtureSettings{kafka: f.restoreKafka(t)}
+	f.checkContent(t, startOn(t, f.path(fixtureData), settings.yaml(t)), false)
+}
+
+// restoreKafka returns the address of a broker with the recorded records and offsets.
+func (f *fixture) restoreKafka(t *testing.T) string {
 	address, broker := startFixtureKafka(t)
 	for _, r := range f.Records {
 		record := &kgo.Record{Topic: fixtureTopic, Key: r.Key, Value: r.Value, Headers: r.Headers, Timestamp: r.Timestamp}
@@ -149,7 +158,7 @@ func (f *fixture) checkDataDirectory(t *testing.T) {
 		offsets.Add(kadm.Offset{Topic: fixtureTopic, At: o.At, LeaderEpoch: -1, Metadata: o.Metadata})
 		must(t, kadm.NewClient(broker).CommitAllOffsets(t.Context(), group, offsets))
 	}
-	f.checkContent(t, startOn(t, f.path(fixtureData), fixtureSettings{kafka: address}.yaml(t)), false)
+	return address
 }
 
 func (f *fixture) checkBackup(t *testing.T) {
@@ -287,7 +296,14 @@ func (f *fixture) query(a api, path, q string, into any) error {
 	if code != http.StatusOK {
 		return fmt.Errorf("%s: %d %s", path, code, body)
 	}
-	return json.Unmarshal(body, into)
+	var mark struct{ Status, Message string } // the result of a metrics query has it in place of a header
+	if err := errors.Join(json.Unmarshal(body, &mark), json.Unmarshal(body, into)); err != nil {
+		return err
+	}
+	if mark.Status == "PARTIAL" {
+		return fmt.Errorf("%s: %w: %s", path, errPartial, mark.Message)
+	}
+	return nil
 }
 
 func (f *fixture) checkSearch(a api, q string, want map[string]int) error {

@@ -38,6 +38,7 @@ var (
 	withoutMarks     = []string{"0.1.0"}
 	withoutBackups   = []string{"0.1.0", "0.2.0", "0.3.0"}
 	withoutSummaries = []string{"0.1.0", "0.2.0", "0.3.0", "0.4.0"}
+	withoutJournal   = []string{"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"}
 )
 
 // releaseWithWaits is the only release that let the spans of small tenants wait, which it noted in the file waited.
@@ -84,8 +85,13 @@ func (r *recording) start(dir, yaml string, flags ...string) {
 
 // run runs a program of the release to its end, and returns its output.
 func (r *recording) run(program string, args ...string) []byte {
+	return r.runAtHome(r.path(fixtureHome), program, args...)
+}
+
+func (r *recording) runAtHome(home, program string, args ...string) []byte {
 	cmd := exec.CommandContext(r.t.Context(), filepath.Join(*recordedPrograms, program), args...)
-	cmd.Env, cmd.Stderr = []string{"HOME=" + r.path(fixtureHome)}, r.t.Output()
+	cmd.Env = []string{"HOME=" + home}
+	cmd.Stderr = r.t.Output()
 	out, err := cmd.Output()
 	if err != nil {
 		r.t.Fatalf("%s %v: %v\n%s", program, args, err, out)
@@ -159,7 +165,7 @@ func (r *recording) recordWAL() {
 	if r.release == releaseWithWaits {
 		settings.ingester = "" // setting the duration turned the waits off
 	}
-	r.start(r.path(fixtureData), settings.yaml(r.t)+"memberlist: {bind_addr: [127.0.0.1]}",
+	r.start(r.path(fixtureData), settings.yaml(r.t)+onLoopback,
 		"--target=distributor,ingester,live-store,querier,query-frontend")
 	if r.release == releaseWithWaits {
 		<-time.After(70 * time.Second) // spans waited only if the ring had not changed for a heartbeat timeout
@@ -183,6 +189,9 @@ func (r *recording) recordWAL() {
 		var pins traceapi.PinList
 		api{r.node.http, tenantExpired}.administer(r.t, "GET", traceapi.Pins, "", nil, http.StatusOK, &pins)
 		r.Deletions, r.Pins = deletions.Deletions, pins.Pins
+	}
+	if !slices.Contains(withoutJournal, r.release) {
+		r.recordCluster()
 	}
 	r.node.kill()
 }

@@ -12,10 +12,10 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/fstest"
 	"time"
 
 	"github.com/klauspost/compress/zstd"
-	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 	otlp "go.opentelemetry.io/proto/otlp/trace/v1"
@@ -42,6 +42,7 @@ type fixture struct {
 	Offsets map[string]kafkaOffsets // by consumer group
 
 	Entries []ringEntry
+	Cluster *fixtureCluster // nil before 0.8.0
 
 	Contexts json.RawMessage  // the output of ringctl context list
 	Recorded ringapi.RingPage // the ring of the ingesters while the history was recorded
@@ -184,18 +185,28 @@ func eachSpan(all []*otlp.ResourceSpans, visit func(traceID string, rs *otlp.Res
 
 const fixtureTopic = "spans"
 
-// startFixtureKafka starts a broker with an empty topic that deletes no record, however old it is.
+// brokerFiles are the state of a kfake broker with an empty topic that deletes no record, however old it is. The topic
+// always has the same ID, because tempod would take another ID for the loss of the recorded topic. kfake takes an ID
+// only from these files.
+var brokerFiles = fstest.MapFS{
+	"meta.json": {Data: []byte(`{"version": 1, "cluster_id": "kfake"}`)},
+	"topics.json": {Data: []byte(`{"version": 1, "topics": [{"name": "` + fixtureTopic + `", "partitions": 1,
+		"id": "AQIDBAAAAAAAAAAAAAAAAA==", "replicas": 1, "configs": {"retention.ms": "-1"}}]}`)},
+}
+
 func startFixtureKafka(t *testing.T) (address string, client *kgo.Client) {
-	broker, err := kfake.NewCluster(kfake.NumBrokers(1))
+	dir := t.TempDir()
+	must(t, os.CopyFS(dir, brokerFiles))
+	broker, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.DataDir(dir))
 	must(t, err)
 	t.Cleanup(broker.Close)
+	if topic := broker.TopicInfo(fixtureTopic); topic == nil || topic.TopicID != [16]byte{1, 2, 3, 4} {
+		t.Fatalf("got the topic %+v; adapt brokerFiles to this version of kfake", topic)
+	}
 	address = broker.ListenAddrs()[0]
 	client, err = kgo.NewClient(kgo.SeedBrokers(address))
 	must(t, err)
 	t.Cleanup(client.Close)
-	_, err = kadm.NewClient(client).CreateTopic(t.Context(), 1, 1, map[string]*string{"retention.ms": new("-1")},
-		fixtureTopic)
-	must(t, err)
 	return address, client
 }
 
@@ -204,6 +215,7 @@ type fixtureSettings struct {
 	kafka      string // the address of the broker; empty for none
 	ingester   string // further keys of the section
 	compaction string // further keys of the section
+	admin      string // further keys of the section ring_admin
 	overrides  string // further entries of the overrides file
 }
 
@@ -223,5 +235,5 @@ live_store: {partition: 0, max_block_duration: 1h, partition_ring: {min_partitio
 storage: {trace: {blocklist_poll: 300ms}}
 backend_worker: {compaction: {block_retention: 876000h, %s}}
 overrides: {per_tenant_override_config: %q, user_configurable_overrides: {enabled: true}}
-`, s.ingester, s.compaction, file) + ingest + withAdminToken(t, "")
+`, s.ingester, s.compaction, file) + ingest + withAdminToken(t, s.admin)
 }
