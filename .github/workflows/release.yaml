@@ -19,7 +19,7 @@ jobs:
       - uses: actions/checkout@v4
         with: {fetch-depth: 0}
       - uses: actions/setup-go@v5
-        with: {go-version: 1.26.x, check-latest: true} # go.mod names the oldest version, which lacks the fixes
+        with: {go-version-file: .github/go-version, check-latest: true} # go.mod names the oldest version, which lacks the fixes
       - uses: mamba-org/setup-micromamba@v2
       - name: check that the charts install this version
         run: |
@@ -30,7 +30,7 @@ jobs:
           .ci/tools conda
           echo "$HOME/.cache/ringctl-ci/bin" >> "$GITHUB_PATH"
       - name: check for known vulnerabilities in code that the programs call
-        run: go run golang.org/x/vuln/cmd/govulncheck@v1.11.0 ./cmd/...
+        run: make vulnerabilities
       - name: import the signing key
         env:
           KEY: ${{ secrets.RELEASE_SIGNING_KEY }}

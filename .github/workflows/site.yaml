@@ -18,7 +18,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-go@v5
-        with: {go-version: 1.26.x, check-latest: true}
+        with: {go-version-file: .github/go-version, check-latest: true}
       - run: make site
       - uses: actions/upload-pages-artifact@v3
         with: {path: build/site}

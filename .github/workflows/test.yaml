@@ -1,46 +1,28 @@
-# A pull request runs the steps of .ci/run that need neither root nor Debian's packages, side by side. The branch main and
-# a release run all steps.
+# A pull request and the branch main get the usual run of .ci/run. A release, a manual start and every Sunday get the
+# full run, which also plays new seeds. CONTRIBUTING.md says which step runs when.
 name: test
 on:
   pull_request:
   push:
     branches: [main]
+  schedule:
+    - cron: "43 2 * * 0"
+  workflow_dispatch:
   workflow_call:
 permissions:
   contents: read
 jobs:
-  quick:
-    if: github.event_name == 'pull_request'
-    runs-on: ubuntu-latest
-    timeout-minutes: 60
-    strategy:
-      fail-fast: false
-      matrix:
-        steps:
-          - test upgrade demo
-          - race racecluster
-          - lint scripts api platforms
-          - chart consul s3 buckets readers senders
-          - release install
-    steps:
-      - uses: actions/checkout@v4
-        with: {fetch-depth: 0}
-      - uses: actions/setup-go@v5
-        with: {go-version: 1.26.x, check-latest: true}
-      - uses: mamba-org/setup-micromamba@v2
-      - run: .ci/run
-        env:
-          CI_ONLY: ${{ matrix.steps }}
-  all:
-    if: github.event_name != 'pull_request'
+  test:
     runs-on: ubuntu-latest
     timeout-minutes: 240
     container:
-      image: golang:1.26-bookworm # has the current patch release
+      image: buildpack-deps:bookworm
       options: --privileged --init # steps create namespaces and run systemd and Kubernetes
     steps:
       - uses: actions/checkout@v4
         with: {fetch-depth: 0}
+      - uses: actions/setup-go@v5
+        with: {go-version-file: .github/go-version, check-latest: true}
       - uses: actions/setup-node@v4
         with: {node-version: 20}
       - name: install what .ci/run expects
@@ -49,4 +31,8 @@ jobs:
           apt-get install -y -qq --no-install-recommends bzip2 procps python3-venv
           git config --global --add safe.directory '*'
       - uses: mamba-org/setup-micromamba@v2
-      - run: .ci/run
+      - if: github.event_name == 'pull_request' || (github.event_name == 'push' && github.ref_type == 'branch')
+        id: usual
+        run: .ci/run
+      - if: steps.usual.outcome == 'skipped'
+        run: .ci/run --full
