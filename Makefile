@@ -6,6 +6,7 @@ T     ?= 30s
 SPANS ?= 2000000
 # Clusters whose cost `make bench` compares; see `go run ./bench/e2e -help`.
 GROWTH ?= 6,24,48
+PACKAGES ?= ./...
 # Timeout for the tests of one package.
 TIMEOUT ?= 20m
 # Packages, and tests of one package, that `make test` runs at once.
@@ -55,8 +56,8 @@ ONLY_LONG := /ringctl/(bench|deploy|engine/internal/(e2e|bench))/
 test: build ## test every component and one real cluster, with few seeds and without long scenarios; needs only Go
 	$(GO_TEST) -p $(JOBS) -parallel $(JOBS) $$($(GO) list ./... | grep -vE '$(ONLY_LONG)')
 
-test-long: build ## run all tests in full, as CI does
-	RINGCTL_TEST_LONG=1 $(GO_TEST) -p $$(($(JOBS) - 1)) ./...
+test-long: build ## run the tests of PACKAGES (default: all) in full
+	RINGCTL_TEST_LONG=1 $(GO_TEST) -p $$(($(JOBS) - 1)) $(PACKAGES)
 
 race: ## run all tests with the race detector
 	CGO_ENABLED=1 $(GO) test -race -timeout $(TIMEOUT) ./...

@@ -18,7 +18,7 @@ import (
 )
 
 var (
-	firstSeed   = flag.Uint64("seed", 1, "the seed of the first random history")
+	firstSeed   = flag.Uint64("seed", 0, "the seed of the first random history; 0 plays none")
 	histories   = flag.Uint64("histories", 3, "the number of random histories")
 	runFor      = flag.Duration("for", 0, "play random histories for this real time, instead of a number of them")
 	shortenRuns = flag.Int("shorten", 40, "the number of runs with which a failed history is shortened")
@@ -48,7 +48,37 @@ func describe(h history, o outcome) string {
 		text, strings.Join(o.diary, "\n"), h)
 }
 
+// TestAHistoryOfEachWritePath plays the first generated history of each write path that has several tenants. The seeds
+// change only with the generator, so a fault that new seeds would find never fails an unrelated change.
+func TestAHistoryOfEachWritePath(t *testing.T) {
+	o := testOptions(t)
+	paths := []layout{{shape: shapeIngesters}, {shape: shapePartitions}, {shape: shapePartitions, kafka: true}}
+	for _, path := range paths {
+		seed := uint64(1)
+		for !isMultiTenantOn(generate(seed).layout, path) {
+			seed++
+		}
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			h := generate(seed)
+			result := play(t, h, o)
+			if result.violation != nil {
+				t.Error(describe(h, result))
+			}
+			if result.counts["compared results"] == 0 || result.counts["acknowledged exports"] == 0 {
+				t.Errorf("got %v, want results and exports", result.counts)
+			}
+		})
+	}
+}
+
+func isMultiTenantOn(l, path layout) bool {
+	return l.shape == path.shape && l.kafka == path.kafka && l.tenants && l.shortWaits
+}
+
 func TestRandomHistories(t *testing.T) {
+	if *firstSeed == 0 {
+		t.Skip("-seed names no first seed; see docs/robustness.md")
+	}
 	o, began := testOptions(t), time.Now()
 	number := *histories
 	counts, lasted, n := map[string]int{}, time.Duration(0), uint64(0)
