@@ -13,6 +13,14 @@
 {{- $component := .target -}}
 {{- if eq .target "all" -}}{{- $component = "single" -}}{{- end -}}
 {{- $grace := $s.terminationGracePeriodSeconds | default 60 | int -}}
+{{- $annotations := deepCopy ($s.annotations | default dict) -}}
+{{- $isAutoscaled := dig "autoscaling" "enabled" false $s -}}
+{{- $max := dig "autoscaling" "maxReplicas" 0 $s | default 10 | int -}}
+{{- $running := "" -}}
+{{- if $isAutoscaled -}}
+  {{- $running = include "tempod.runningReplicas" (dict "root" $root "kind" .kind "name" $fullname "max" $max) -}}
+  {{- if $running }}{{ $_ := set $annotations "tempod/keeps-replicas" "true" }}{{ end -}}
+{{- end -}}
 {{- $zoneAware := dig "zoneAwareReplication" "enabled" false $s }}
 ---
 apiVersion: apps/v1
@@ -23,15 +31,17 @@ metadata:
     {{- include "tempod.labels" $root | nindent 4 }}
     app.kubernetes.io/component: {{ $component }}
     {{- with $s.labels }}{{ toYaml . | nindent 4 }}{{- end }}
-  {{- with $s.annotations }}
+  {{- with $annotations }}
   annotations: {{- toYaml . | nindent 4 }}
   {{- end }}
 spec:
   {{- with $s.minReadySeconds }}
   minReadySeconds: {{ . }}
   {{- end }}
-  {{- if not (dig "autoscaling" "enabled" false $s) }}
+  {{- if not $isAutoscaled }}
   replicas: {{ $replicas }}
+  {{- else if $running }}
+  replicas: {{ $running }}
   {{- end }}
   selector:
     matchLabels:
@@ -183,9 +193,8 @@ spec:
         {{- end }}
         resources: {requests: {storage: {{ $s.persistence.size }}}}
   {{- end }}
-{{- if dig "autoscaling" "enabled" false $s }}
+{{- if $isAutoscaled }}
 {{- $min := $s.autoscaling.minReplicas | default $replicas | int }}
-{{- $max := $s.autoscaling.maxReplicas | default 10 | int }}
 {{- /* Each step moves recent spans to other pods. */}}
 {{- $behavior := dict }}
 {{- if $s.autoscaling.behavior }}
