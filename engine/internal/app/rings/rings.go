@@ -256,10 +256,12 @@ func (r *Rings) OwnPartition(name string, unused func() bool, readable func() er
 	return p, nil
 }
 
-// partitionOfInstance returns the number of the partition that belongs to the instance ID.
+// partitionOfInstance returns the number of the partition that belongs to the instance ID. With the target all, the ID
+// is usually a host name that was not chosen for this purpose, such as ci-runner-48213, so any name must do.
 func partitionOfInstance(c *config.Config) (int32, error) {
 	id, err := membership.PartitionOf(c.Instance.ID)
-	if err != nil && c.Target == config.TargetAll {
+	namesPartition := err == nil && id < ring.MaxSpreadInstances
+	if !namesPartition && c.Target == config.TargetAll {
 		return 0, nil
 	}
 	return id, err
