@@ -49,17 +49,20 @@ func DefaultConfig() Config {
 
 // Store is a kv.Store in etcd.
 type Store struct {
-	client *clientv3.Client
-	cfg    Config
-	log    *slog.Logger
+	conn *connection
+	cfg  Config
+	log  *slog.Logger
 }
 
 var _ kv.Store = (*Store)(nil)
 
 // Open returns a store without waiting for a connection. Calls wait until a server responds or their context is done.
 func Open(cfg Config, log *slog.Logger) (*Store, error) {
+	if len(cfg.Endpoints) == 0 {
+		return nil, errors.New("etcd: endpoints is empty; list the address of at least one server")
+	}
 	conf := clientv3.Config{
-		Endpoints: cfg.Endpoints, DialTimeout: cfg.DialTimeout, Username: cfg.Username, Password: cfg.Password,
+		Endpoints: cfg.Endpoints, Username: cfg.Username, Password: cfg.Password,
 		DialKeepAliveTime: 10 * time.Second, DialKeepAliveTimeout: cfg.DialTimeout, PermitWithoutStream: true,
 		Logger: zap.NewNop(), // connection problems are returned as errors
 	}
@@ -71,17 +74,13 @@ func Open(cfg Config, log *slog.Logger) (*Store, error) {
 		}
 	}
 	// The client lets the first endpoint decide whether all of them use TLS.
-	if cfg.TLS != nil && len(cfg.Endpoints) > 0 && !strings.HasPrefix(cfg.Endpoints[0], "http://") {
+	if cfg.TLS != nil && !strings.HasPrefix(cfg.Endpoints[0], "http://") {
 		conf.DialOptions = []grpc.DialOption{grpc.WithTransportCredentials(cfg.TLS.Credentials())}
-	}
-	c, err := clientv3.New(conf)
-	if err != nil {
-		return nil, fmt.Errorf("etcd: %w", err)
 	}
 	if cfg.MaxRetries <= 0 {
 		cfg.MaxRetries = kv.MaxTries
 	}
-	return &Store{client: c, cfg: cfg, log: log}, nil
+	return &Store{conn: newConnection(conf), cfg: cfg, log: log}, nil
 }
 
 // loadTLS reads the certificates, and follows their changes.
@@ -94,7 +93,7 @@ func (cfg Config) loadTLS() (security.Outgoing, error) {
 }
 
 // Close closes the connection and ends all watches.
-func (s *Store) Close() error { return s.client.Close() }
+func (s *Store) Close() error { return s.conn.close() }
 
 // Get implements kv.Store.
 func (s *Store) Get(ctx context.Context, key string) ([]byte, error) {
@@ -108,7 +107,7 @@ func (s *Store) Get(ctx context.Context, key string) ([]byte, error) {
 // GetAt returns the value of a key at a revision, and the revision that wrote it. Revision 0 is the current one. The value
 // is nil if the key did not exist then, or if that revision has been compacted.
 func (s *Store) GetAt(ctx context.Context, key string, revision int64) (value []byte, written int64, err error) {
-	resp, err := s.client.Get(ctx, key, clientv3.WithRev(revision))
+	resp, err := s.conn.get(ctx, key, clientv3.WithRev(revision))
 	switch {
 	case errors.Is(err, rpctypes.ErrCompacted):
 		return nil, 0, nil
@@ -122,7 +121,7 @@ func (s *Store) GetAt(ctx context.Context, key string, revision int64) (value []
 
 // get returns the entry, or nil, and the revision of the response.
 func (s *Store) get(ctx context.Context, key string) (*mvccpb.KeyValue, int64, error) {
-	resp, err := s.client.Get(ctx, key)
+	resp, err := s.conn.get(ctx, key)
 	if err != nil {
 		return nil, 0, fmt.Errorf("etcd: get %s: %w", key, err)
 	}
@@ -152,7 +151,11 @@ func (s *Store) try(ctx context.Context, key string, f func(in []byte) (out []by
 	if err != nil || out == nil {
 		return err == nil || !retry, err
 	}
-	resp, err := s.client.Txn(ctx).
+	client, err := s.conn.await(ctx)
+	if err != nil {
+		return true, err
+	}
+	resp, err := client.Txn(ctx).
 		If(clientv3.Compare(clientv3.ModRevision(key), "=", revision)).
 		Then(clientv3.OpPut(key, string(out))).
 		Commit()
@@ -206,7 +209,12 @@ func (s *Store) Watch(ctx context.Context, key string, f func(value []byte) bool
 func (s *Store) follow(ctx context.Context, key string, revision int64, deliver func(*mvccpb.KeyValue) bool) (more, began bool, err error) {
 	ctx, cancel := context.WithCancel(clientv3.WithRequireLeader(ctx)) // cancel ends the stream
 	defer cancel()
-	stream, err := pb.NewWatchClient(s.client.ActiveConnection()).Watch(ctx, grpc.MaxCallRecvMsgSize(math.MaxInt32)) // like the etcd client
+	client, err := s.conn.await(ctx)
+	if err != nil {
+		return true, false, err
+	}
+	anySize := grpc.MaxCallRecvMsgSize(math.MaxInt32) // like the etcd client
+	stream, err := pb.NewWatchClient(client.ActiveConnection()).Watch(ctx, anySize)
 	if err != nil {
 		return true, false, err
 	}
@@ -233,7 +241,7 @@ func (s *Store) follow(ctx context.Context, key string, revision int64, deliver 
 
 // List implements kv.Store.
 func (s *Store) List(ctx context.Context, prefix string) ([]string, error) {
-	resp, err := s.client.Get(ctx, prefix, clientv3.WithPrefix(), clientv3.WithKeysOnly(),
+	resp, err := s.conn.get(ctx, prefix, clientv3.WithPrefix(), clientv3.WithKeysOnly(),
 		clientv3.WithSort(clientv3.SortByKey, clientv3.SortAscend))
 	if err != nil {
 		return nil, fmt.Errorf("etcd: list %s: %w", prefix, err)
