@@ -69,12 +69,33 @@ func OnLoopback(addr net.Addr) bool {
 	return ok && tcp.IP.IsLoopback()
 }
 
+// privateDomains cannot be registered in the public DNS, so no web page has a name in them.
+var privateDomains = Hosts{"*.svc", "*.local", "*.internal", "*.consul"}
+
 // CheckHosts guards the handler of a listener at addr. Besides the names of this machine, it accepts the allowed names,
-// which a user has listed in a setting, and the names that the configuration gives to the listener. A listener beyond
-// loopback is reached under names that it cannot know, so it accepts all of them until a user lists some.
+// which a user has listed in a setting, and the names that the configuration gives to the listener.
+//
+// A listener beyond loopback is reached under names that it cannot know, so until a user lists some, it checks only
+// the requests that may come from a web page on the operator's machine.
 func CheckHosts(addr net.Addr, setting string, allowed []string, next http.Handler, configured ...string) http.Handler {
-	if len(allowed) == 0 && !OnLoopback(addr) {
-		return next
+	guarded := OwnHosts(slices.Concat(allowed, configured)...).Guard(setting, next)
+	if len(allowed) > 0 || OnLoopback(addr) {
+		return guarded
 	}
-	return OwnHosts(slices.Concat(allowed, configured)...).Guard(setting, next)
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if mayBeRebound(r) {
+			guarded.ServeHTTP(w, r)
+			return
+		}
+		next.ServeHTTP(w, r)
+	})
+}
+
+// mayBeRebound reports whether a request has arrived over loopback, as through kubectl port-forward, under a name that
+// a web page can have. The proxy of a service mesh may use loopback too, but it passes on the name of a service. With
+// TLS, a browser refuses the certificate, which does not have the name of the page.
+func mayBeRebound(r *http.Request) bool {
+	local, _ := r.Context().Value(http.LocalAddrContextKey).(net.Addr)
+	isPublicName := strings.Contains(hostName(r.Host), ".") && !privateDomains.Has(r.Host)
+	return OnLoopback(local) && r.TLS == nil && isPublicName
 }

@@ -1,6 +1,7 @@
 package httpserve_test
 
 import (
+	"context"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -42,6 +43,31 @@ func TestCheckHosts(t *testing.T) {
 		refused := w.Code == http.StatusMisdirectedRequest && strings.Contains(w.Body.String(), "--names")
 		if refused == c.served {
 			t.Errorf("%+v: got status %d: %s", c, w.Code, w.Body)
+		}
+	}
+}
+
+func TestOpenListenerChecksRequestsOverLoopback(t *testing.T) {
+	h := httpserve.CheckHosts(&net.TCPAddr{IP: net.IPv6zero}, "--names", nil, http.NotFoundHandler())
+	for _, c := range []struct {
+		arrivedAt, url string
+		served         bool
+	}{
+		{"127.0.0.1", "http://news.example:3200", false},
+		{"::1", "http://news.example", false},
+		{"127.0.0.1", "http://local.news.example", false},
+		{"127.0.0.1", "http://localhost:3200", true},
+		{"127.0.0.1", "http://127.0.0.1:3200", true},
+		{"127.0.0.1", "http://tempod:3200", true},
+		{"127.0.0.1", "http://tempod.traces.svc.cluster.local", true},
+		{"127.0.0.1", "https://traces.example", true},
+		{"192.0.2.1", "http://traces.example", true},
+	} {
+		ctx := context.WithValue(t.Context(), http.LocalAddrContextKey, &net.TCPAddr{IP: net.ParseIP(c.arrivedAt)})
+		w := httptest.NewRecorder()
+		h.ServeHTTP(w, httptest.NewRequestWithContext(ctx, http.MethodGet, c.url, nil))
+		if served := w.Code != http.StatusMisdirectedRequest; served != c.served {
+			t.Errorf("%+v: got status %d", c, w.Code)
 		}
 	}
 }
