@@ -74,10 +74,7 @@ func Main(ctx context.Context, build assembly.BuildInfo, args []string, stdout, 
 	setMemoryLimit(o.config.Memory, log)
 	o.shares.Fit(debug.SetMemoryLimit(-1))
 	if o.verify {
-		for _, w := range o.config.Warnings() {
-			fmt.Fprintf(stderr, "tempod: %s\n", w)
-		}
-		fmt.Fprint(stdout, o.config.String())
+		printVerified(&o.config, stdout, stderr)
 		return exitOK
 	}
 	if o.backup != nil {

@@ -46,9 +46,10 @@ type Config struct {
 
 	HTTPPrefix string `yaml:"http_api_prefix"` // before the paths of the query API
 
-	chosen   choices
-	warnings []string // about keys of Tempo, for the log
-	file     string   // from which it was read
+	chosen     choices
+	warnings   []string // about keys of Tempo, for the log
+	unexpanded error    // names a reference to a variable that was left as it is
+	file       string   // from which it was read
 
 	listenHost string // see SetListenAddress
 }
@@ -81,7 +82,7 @@ type ServerConfig struct {
 	GRPCPort    int    `yaml:"grpc_listen_port"`
 	// AllowedHosts lists the names under which the HTTP API, the admin listener and receivers on loopback respond,
 	// such as tempo.example.org or *.example.org, besides IP addresses, localhost and the name of the machine. Empty:
-	// no other names on loopback, and all names beyond it.
+	// no other public names over loopback, and all names from other machines.
 	AllowedHosts *[]string `yaml:"http_allowed_hosts,omitempty"`
 	// HTTPTLS and GRPCTLS replace the certificates of the tls block for these ports.
 	HTTPTLS *security.ListenerConfig `yaml:"http_tls_config,omitempty"`

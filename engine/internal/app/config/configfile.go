@@ -35,9 +35,16 @@ func ReadFile(cfg *Config, path string, expand bool) error {
 			return fmt.Errorf("config %s:\n%w", path, err)
 		}
 		text, cfg.warnings = []byte(expanded), append(cfg.warnings, warnings...)
+	} else if line, isSet := findReference(string(text), os.LookupEnv); line > 0 {
+		cfg.unexpanded = fmt.Errorf("line %d refers to a variable, which is replaced only with --config.expand-env; "+
+			"add that flag, and write $${ where you mean the text ${", line)
+		if isSet {
+			return fmt.Errorf("config %s:\n%w", path, cfg.unexpanded)
+		}
+		cfg.warnings = append(cfg.warnings, cfg.unexpanded.Error())
 	}
 	if err := Parse(cfg, text); err != nil {
-		return fmt.Errorf("config %s:\n%w", path, err)
+		return fmt.Errorf("config %s:\n%w", path, errors.Join(err, cfg.unexpanded))
 	}
 	return nil
 }
@@ -122,6 +129,10 @@ func (c *Config) String() string {
 		return "config: " + err.Error()
 	}
 	hideParameters(&root)
+	if c.Worker.tenantRetentionInFile { // the encoder leaves a zero out, but a zero that is written means for ever
+		zero := &yaml.Node{Kind: yaml.ScalarNode, Value: "0s"}
+		yamltree.Add(&root, []string{"overrides", "defaults", "compaction", "block_retention"}, zero)
+	}
 	var b strings.Builder
 	enc := yaml.NewEncoder(&b)
 	enc.SetIndent(2)

@@ -1,6 +1,7 @@
 package config
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"regexp"
@@ -15,7 +16,24 @@ var (
 	referenceStart = regexp.MustCompile(`^\$\{#?[\pL\d_]+[}:=,^/#%]`)
 	withDefault    = regexp.MustCompile(`(?s)^\$\{(\w+)(:[-=?+]?|=)(.*)\}$`)
 	substring      = regexp.MustCompile(`^\$\{\w+:\d{1,9}:\d{1,9}\}$`)
+	// Lower case and digits are left out, because relabeling rules name the groups of a pattern as ${1} or ${name}.
+	usualReference = regexp.MustCompile(`\$\{([A-Z_][A-Z\d_]*)[}:]`)
+	comment        = regexp.MustCompile(`(^|\s)#.*`)
 )
+
+// findReference returns a line with a reference to a variable, or 0. It prefers a variable that is set, which shows
+// that the text is meant as a reference, and is not part of a password.
+func findReference(text string, lookup func(string) (string, bool)) (line int, isSet bool) {
+	for i, content := range strings.Split(text, "\n") {
+		for _, ref := range usualReference.FindAllStringSubmatch(comment.ReplaceAllString(content, ""), -1) {
+			if _, ok := lookup(ref[1]); ok {
+				return i + 1, true
+			}
+			line = cmp.Or(line, i+1)
+		}
+	}
+	return line, false
+}
 
 // expandEnv replaces references to variables and the escapes $$, \\ and \/ as Tempo does, with one exception:
 // ${VAR:text} has a default, where Tempo reads an offset. The error names each malformed reference.

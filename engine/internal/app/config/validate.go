@@ -118,6 +118,9 @@ func (c *Config) Validate() error {
 		p = append(p, fmt.Errorf("overrides.defaults: %w", err))
 	}
 	p.userOverrides(c.Overrides.User)
+	if len(p) > 0 {
+		p = append(p, c.unexpanded) // the likely cause, if there is one
+	}
 	return errors.Join(p...)
 }
 

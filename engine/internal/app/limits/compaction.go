@@ -54,6 +54,15 @@ func (o *Overrides) LongestRetention(prefix string) (longest time.Duration) {
 	return longest
 }
 
+// ConfiguredRetentions returns the retention that the configuration and the overrides file give to each tenant.
+func ConfiguredRetentions(cfg *config.Config) (retention.Settings, error) {
+	limits, err := Open(cfg, slog.New(slog.DiscardHandler), prometheus.NewRegistry())
+	if err != nil {
+		return retention.Settings{}, err
+	}
+	return config.Retention(cfg, limits.writtenRetentions()).All(), nil
+}
+
 // TenantRules returns the settings that a backend worker would apply to each tenant.
 func TenantRules(cfg *config.Config, log *slog.Logger) (func(tenantID string) compactor.Config, error) {
 	limits, err := Open(cfg, log, prometheus.NewRegistry())
