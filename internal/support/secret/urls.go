@@ -9,7 +9,9 @@ import (
 // The patterns do not parse URLs, because a password with a character such as / or # makes its URL invalid, and errors
 // quote just such URLs.
 var (
-	passwordInURL     = regexp.MustCompile(`(://[^\s"/:]*:)[^\s"]*@`)
+	passwordInURL = regexp.MustCompile(`(://[^\s"/:]*:)[^\s"]*@`)
+	// A password with a space or a quote ends only at the next @. What can be a port is not taken for its beginning.
+	passwordWithSpace = regexp.MustCompile(`(://[^\s"/:\[]*:)\d*[^\d\s"'/:,;.?)\\][^\n@]*@`)
 	tokenAsUser       = regexp.MustCompile(`://[^\s"/:?]+@`)
 	passwordInAddress = regexp.MustCompile(`(\w:)[^\s"/:@]+@([\w\[])`)
 	secretParameter   = regexp.MustCompile(
@@ -20,6 +22,7 @@ var (
 // password, which is often a token, and the values of parameters such as api_key.
 func HideInURLs(text string) string {
 	if strings.Contains(text, "@") {
+		text = passwordWithSpace.ReplaceAllString(text, "${1}"+asterisks+"@")
 		text = passwordInURL.ReplaceAllString(text, "${1}"+asterisks+"@")
 		text = tokenAsUser.ReplaceAllString(text, "://"+asterisks+"@")
 		text = passwordInAddress.ReplaceAllString(text, "${1}"+asterisks+"@${2}")
