@@ -63,7 +63,7 @@ func NewHTTPClient(conf security.Outgoing, timeout time.Duration,
 		t.Proxy = nil
 		t.DialContext = func(ctx context.Context, _, addr string) (net.Conn, error) { return tunnel(ctx, addr) }
 	}
-	return &http.Client{Timeout: timeout, Transport: conf.Transport(t)}
+	return &http.Client{Timeout: timeout, Transport: conf.Transport(t), CheckRedirect: security.KeepTLS}
 }
 
 // Gossip returns a dialer for gossip ports whose exchanges take at most limit, and at most the configured timeout.

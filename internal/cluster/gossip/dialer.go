@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
+	"github.com/ringctl/ringctl/internal/support/security"
 )
 
 // The errors of an exchange. Their text suggests the next step.
@@ -168,6 +169,8 @@ func closeOnCancel(ctx context.Context, conn net.Conn) (stop func() bool) {
 	return context.AfterFunc(ctx, func() { conn.Close() })
 }
 
+const noTLSHint = "give the node the cluster secret or certificates too, or try without TLS"
+
 // dialStream opens a TCP or TLS connection with the deadline of ctx.
 func dialStream(ctx context.Context, addr string, conf *tls.Config, dial func(context.Context, string) (net.Conn, error)) (net.Conn, error) {
 	if dial == nil {
@@ -192,9 +195,10 @@ func dialStream(ctx context.Context, addr string, conf *tls.Config, dial func(co
 	if err := sec.HandshakeContext(ctx); err != nil {
 		conn.Close()
 		if isClosed(err) { // as a plain gossip port reacts to a TLS handshake
-			return nil, fmt.Errorf("%w: try without TLS (handshake: %v)", ErrNoTLS, err) //nolint:errorlint // the cause is ErrNoTLS
+			//nolint:errorlint // the cause is ErrNoTLS
+			return nil, fmt.Errorf("%w: %s (handshake: %v)", ErrNoTLS, noTLSHint, err)
 		}
-		return nil, fmt.Errorf("tls handshake: %w", err)
+		return nil, fmt.Errorf("tls handshake: %w", security.ExplainHandshake(err))
 	}
 	return sec, nil
 }
@@ -281,7 +285,7 @@ func readResponse(conn net.Conn, limit int, want byte) (io.Reader, error) {
 func notGossip(first byte) error {
 	switch first {
 	case 0x15, 0x16:
-		return fmt.Errorf("%w: use TLS for this port", ErrNeedsTLS)
+		return fmt.Errorf("%w: use TLS for this port, with the cluster secret or certificates", ErrNeedsTLS)
 	case 'H':
 		return fmt.Errorf("%w: an HTTP server responded; use the gossip port (7946 by default)", ErrNotGossip)
 	}
@@ -294,7 +298,7 @@ func (d Dialer) explain(ctx context.Context, err error) error {
 	var header tls.RecordHeaderError
 	switch {
 	case errors.As(err, &header):
-		return fmt.Errorf("%w: try without TLS (%w)", ErrNoTLS, err)
+		return fmt.Errorf("%w: %s (%w)", ErrNoTLS, noTLSHint, err)
 	case errors.Is(err, context.Canceled):
 		return err
 	case errors.Is(context.Cause(ctx), context.Canceled):
@@ -322,7 +326,7 @@ func (d Dialer) closedHint() string {
 		label = "the cluster probably has a label, and none was given"
 	}
 	if d.TLS == nil {
-		return label + ", or it requires TLS"
+		return label + ", or it requires TLS, with the cluster secret or certificates"
 	}
 	return label + ", or it requires a client certificate"
 }

@@ -48,8 +48,8 @@ func InCluster(server, dir string) (c *Client, namespace string, err error) {
 		return nil, "", fmt.Errorf("read the service account: %w", err)
 	}
 	transport := secure.Transport(&http.Transport{IdleConnTimeout: time.Minute})
-	return &Client{"https://" + server, filepath.Join(dir, "token"), &http.Client{Transport: transport}},
-		strings.TrimSpace(string(name)), nil
+	web := &http.Client{Transport: transport, CheckRedirect: security.KeepTLS}
+	return &Client{"https://" + server, filepath.Join(dir, "token"), web}, strings.TrimSpace(string(name)), nil
 }
 
 func (c *Client) send(ctx context.Context, method, path string, content []byte) (*http.Response, error) {

@@ -16,8 +16,9 @@ import (
 )
 
 const (
-	minSecret   = 16 // bytes
-	clusterName = "node.tempod"
+	minSecret       = 16 // bytes
+	clusterName     = "node.tempod"
+	secretAuthority = "tempod cluster"
 )
 
 // FromSecret returns a configuration for both sides of connections between nodes that share a secret. The secret
@@ -36,7 +37,7 @@ func FromSecret(secret []byte) (*tls.Config, error) {
 	key := ed25519.NewKeyFromSeed(seed)
 	// All processes create the same authority: ed25519 signatures are deterministic.
 	authority := &x509.Certificate{
-		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "tempod cluster"},
+		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: secretAuthority},
 		NotBefore: time.Unix(0, 0), NotAfter: time.Date(2200, 1, 1, 0, 0, 0, 0, time.UTC),
 		IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign,
 	}
@@ -59,6 +60,17 @@ func FromSecret(secret []byte) (*tls.Config, error) {
 		Certificates: []tls.Certificate{{Certificate: [][]byte{node.Raw}, PrivateKey: private, Leaf: node}},
 		RootCAs:      pool, ClientCAs: pool, ClientAuth: tls.RequireAndVerifyClientCert,
 	}, nil
+}
+
+// ExplainHandshake adds the cause to the error of a handshake with a node whose certificate comes from a cluster secret
+// that the caller does not have. The error of TLS speaks only of an authority, which the user has never seen.
+func ExplainHandshake(err error) error {
+	refused, ok := errors.AsType[*tls.CertificateVerificationError](err)
+	if !ok || refused.UnverifiedCertificates[0].Issuer.CommonName != secretAuthority {
+		return err
+	}
+	return fmt.Errorf("the node has another cluster secret; use the same file in tls.cluster_secret_file of all "+
+		"nodes and in --tls-cluster-secret of ringctl (%w)", err)
 }
 
 func nodeTemplate(name string, from, until time.Time) *x509.Certificate {

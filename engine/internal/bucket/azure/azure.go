@@ -9,6 +9,7 @@ import (
 	"encoding/xml"
 	"errors"
 	"fmt"
+	"net"
 	"net/http"
 	"net/url"
 	"os"
@@ -36,7 +37,7 @@ type Config struct {
 	ManagedIdentity bool          `yaml:"use_managed_identity"`
 	UserAssignedID  string        `yaml:"user_assigned_id"` // client ID of a managed identity
 	// Endpoint is the domain of the account, blob.core.windows.net by default. If it does not begin with "blob.", it is the
-	// host:port of an emulator.
+	// host:port of an emulator, which is called without TLS.
 	Endpoint string `yaml:"endpoint_suffix"`
 
 	bucket.Hedging `yaml:",inline"`
@@ -53,8 +54,10 @@ func (c *Config) Validate() error {
 	if c.account() == "" {
 		errs = append(errs, errors.New("azure.storage_account_name: required"))
 	}
-	if strings.Contains(c.Endpoint, "/") {
-		errs = append(errs, fmt.Errorf("azure.endpoint_suffix: expected a domain such as blob.core.windows.net, got %q", c.Endpoint))
+	_, _, noPort := net.SplitHostPort(c.Endpoint)
+	if strings.Contains(c.Endpoint, "/") || (c.isEmulator() && noPort != nil) {
+		errs = append(errs, fmt.Errorf(`azure.endpoint_suffix: expected a domain that begins with "blob.", such as `+
+			"blob.core.windows.net, or the host:port of an emulator, got %q", c.Endpoint))
 	}
 	if _, err := base64.StdEncoding.DecodeString(string(c.Key)); err != nil {
 		errs = append(errs, errors.New("azure.storage_account_key: not in base64"))
@@ -62,10 +65,15 @@ func (c *Config) Validate() error {
 	return errors.Join(append(errs, c.Hedging.Validate())...)
 }
 
+// isEmulator reports whether the endpoint is called without TLS.
+func (c *Config) isEmulator() bool {
+	return c.Endpoint != "" && !strings.HasPrefix(c.Endpoint, "blob.")
+}
+
 // url returns the address of the container.
 func (c *Config) url() string {
 	endpoint := cmp.Or(c.Endpoint, "blob.core.windows.net")
-	if strings.HasPrefix(endpoint, "blob.") {
+	if !c.isEmulator() {
 		return fmt.Sprintf("https://%s.%s/%s", c.account(), endpoint, c.Container)
 	}
 	return fmt.Sprintf("http://%s/%s/%s", endpoint, c.account(), c.Container)

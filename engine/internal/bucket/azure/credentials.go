@@ -6,7 +6,9 @@ import (
 	"crypto/sha256"
 	"encoding/base64"
 	"errors"
+	"fmt"
 	"maps"
+	"net"
 	"net/http"
 	"os"
 	"slices"
@@ -28,6 +30,13 @@ func (c *Config) credentials() (func(*http.Request) error, error) {
 			return nil, errors.New("AZURE_STORAGE_KEY is not in base64")
 		}
 		return sharedKey{c.account(), secret}.sign, nil
+	}
+	// A signature does not reveal the key, but a token that is overheard opens every account of the identity.
+	host, _, _ := net.SplitHostPort(c.Endpoint)
+	isLocal := host == "localhost" || net.ParseIP(host).IsLoopback()
+	if c.isEmulator() && !isLocal {
+		return nil, fmt.Errorf("endpoint_suffix %q names an emulator, which would get the token of the identity "+
+			`without TLS; use a domain that begins with "blob.", or set storage_account_key`, c.Endpoint)
 	}
 	identity, err := c.identity()
 	if err != nil {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"testing"
 	"time"
 )
@@ -31,5 +32,29 @@ func TestIdentityEndpoint(t *testing.T) {
 	}
 	if err := b.Delete(t.Context(), "blob"); err != nil {
 		t.Error(err)
+	}
+}
+
+func TestTokenNeedsTLS(t *testing.T) {
+	for _, c := range []struct {
+		config Config
+		want   string // in the URL or in the error
+	}{
+		{Config{Endpoint: "blob.core.cloud.example", ManagedIdentity: true}, "https://a.blob.core.cloud.example/c"},
+		{Config{Endpoint: "core.cloud.example", ManagedIdentity: true}, `begins with "blob."`},
+		{Config{Endpoint: "core.cloud.example", Key: "a2V5"}, `begins with "blob."`},
+		{Config{Endpoint: "gateway.example:443", ManagedIdentity: true}, "without TLS"},
+		{Config{Endpoint: "azurite.example:10000", Key: "a2V5"}, "http://azurite.example:10000/a/c"},
+	} {
+		c.config.Account = "a"
+		c.config.Container = "c"
+		a, err := newAPI(&c.config) // it sends no request
+		got := fmt.Sprint(err)
+		if err == nil {
+			got = a.url
+		}
+		if !strings.Contains(got, c.want) {
+			t.Errorf("%s: got %s, want %s", c.config.Endpoint, got, c.want)
+		}
 	}
 }

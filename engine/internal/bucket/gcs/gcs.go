@@ -185,12 +185,23 @@ func (a *api) PutParts(ctx context.Context, key string, parts *rest.Parts) error
 	if err != nil {
 		return err
 	}
-	session := resp.Header.Get("Location")
+	session := a.keepTLS(resp.Header.Get("Location"))
 	if err := a.putParts(ctx, session, parts); err != nil {
 		a.client.Call(context.WithoutCancel(ctx), rest.Request{Method: http.MethodDelete, URL: session}) //nolint:errcheck // Google ends the session after a week
 		return err
 	}
 	return nil
+}
+
+// keepTLS returns the URL of an upload with HTTPS if the endpoint has it. A gateway behind a proxy that ends TLS names
+// itself with http://, where the token would travel in plain text.
+func (a *api) keepTLS(session string) string {
+	u, err := url.Parse(session)
+	if err != nil || !strings.HasPrefix(a.host, "https:") {
+		return session
+	}
+	u.Scheme = "https"
+	return u.String()
 }
 
 func (a *api) putParts(ctx context.Context, session string, parts *rest.Parts) error {

@@ -21,6 +21,7 @@ import (
 	"github.com/ringctl/ringctl/internal/support/backoff"
 	"github.com/ringctl/ringctl/internal/support/clock"
 	"github.com/ringctl/ringctl/internal/support/renewing"
+	"github.com/ringctl/ringctl/internal/support/security"
 )
 
 const (
@@ -39,7 +40,7 @@ type Client struct {
 // NewClient returns a client that gives up on unresponsive servers. Reading a body may take as long as the context allows.
 func NewClient(sign func(*http.Request) error, secure *tls.Config) *Client {
 	dialer := &net.Dialer{Timeout: 5 * time.Second, KeepAlive: 15 * time.Second}
-	return &Client{sign: sign, http: &http.Client{Transport: bucketio.Transport(&http.Transport{
+	transport := bucketio.Transport(&http.Transport{
 		Proxy:                 http.ProxyFromEnvironment,
 		DialContext:           dialer.DialContext,
 		TLSClientConfig:       secure,
@@ -49,7 +50,8 @@ func NewClient(sign func(*http.Request) error, secure *tls.Config) *Client {
 		MaxIdleConns:          256,
 		MaxIdleConnsPerHost:   256,
 		DisableCompression:    true, // return objects as they were stored
-	})}}
+	})
+	return &Client{sign: sign, http: &http.Client{Transport: transport, CheckRedirect: security.KeepTLS}}
 }
 
 // Bearer returns a function that signs requests with tokens of OAuth 2.

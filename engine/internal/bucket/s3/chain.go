@@ -14,6 +14,7 @@ import (
 	"github.com/minio/minio-go/v7/pkg/credentials"
 
 	"github.com/ringctl/ringctl/internal/support/renewing"
+	"github.com/ringctl/ringctl/internal/support/security"
 )
 
 // chain finds credentials in the environment, the shared files and the role of the pod or machine. Unlike the chain of
@@ -67,7 +68,8 @@ func (c *chain) fetch(ctx context.Context) (credentials.Value, time.Time, error)
 // ask returns the credentials of one source. isDown reports that its service has responded with a fault of its own.
 func (c *chain) ask(ctx context.Context, source credentials.Provider) (_ credentials.Value, isDown bool, _ error) {
 	last := &lastResponse{next: c.transport}
-	v, err := source.RetrieveWithCredContext(&credentials.CredContext{Client: &http.Client{Transport: last}, Context: ctx})
+	client := &http.Client{Transport: last, CheckRedirect: security.KeepTLS}
+	v, err := source.RetrieveWithCredContext(&credentials.CredContext{Client: client, Context: ctx})
 	switch {
 	case err == nil && v.AccessKeyID == "":
 		return v, false, errors.New("no access key is set")

@@ -102,7 +102,8 @@ func (c *Config) Validate() error {
 		errs = append(errs, errors.New("s3.endpoint: required, for example s3.eu-central-1.amazonaws.com"))
 	}
 	if strings.Contains(c.Endpoint, "/") {
-		errs = append(errs, fmt.Errorf("s3.endpoint: expected host or host:port without scheme or path, got %q", c.Endpoint))
+		errs = append(errs, fmt.Errorf("s3.endpoint: expected host or host:port without scheme or path, got %q; "+
+			"in place of http://, set s3.insecure: true", c.Endpoint))
 	}
 	if (c.AccessKey == "") != (c.SecretKey == "") {
 		errs = append(errs, errors.New("s3.access_key and s3.secret_key: set both or neither"))

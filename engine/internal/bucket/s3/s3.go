@@ -8,6 +8,7 @@ package s3
 
 import (
 	"context"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"io"
@@ -137,6 +138,10 @@ func (b *Bucket) wrapError(ctx context.Context, op, name string, err error) erro
 	switch {
 	case ctx.Err() != nil && !errors.Is(err, ctx.Err()):
 		err = fmt.Errorf("%w: %w", ctx.Err(), err)
+	case errors.Is(err, http.ErrSchemeMismatch):
+		err = fmt.Errorf("%w; for a store without TLS, set s3.insecure: true", err)
+	case errors.As(err, new(x509.UnknownAuthorityError)):
+		err = fmt.Errorf("%w; name the file with the store's authority in s3.tls_ca_path", err)
 	case errors.As(err, &s3err):
 		if s3err.StatusCode == http.StatusNotFound && !isFromStore(&s3err) {
 			err = bucket.ErrNotTheStore // the library has made up the message

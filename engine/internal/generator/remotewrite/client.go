@@ -15,6 +15,7 @@ import (
 	"golang.org/x/oauth2/google"
 
 	"github.com/ringctl/ringctl/engine/internal/support/googleauth"
+	"github.com/ringctl/ringctl/internal/support/security"
 	"github.com/ringctl/ringctl/internal/support/textfile"
 )
 
@@ -29,6 +30,9 @@ func newClient(ctx context.Context, e *EndpointConfig) (*http.Client, error) {
 		return nil, err
 	}
 	client.Timeout = e.Timeout
+	if e.HTTP.FollowRedirects {
+		client.CheckRedirect = security.KeepTLS
+	}
 	var tokens oauth2.TokenSource
 	switch {
 	case e.SigV4 != nil:
@@ -85,7 +89,7 @@ type GoogleIAMConfig struct {
 
 func (c *GoogleIAMConfig) tokens(ctx context.Context) (oauth2.TokenSource, error) {
 	const scope = "https://www.googleapis.com/auth/monitoring.write"
-	ctx = context.WithValue(ctx, oauth2.HTTPClient, &http.Client{Timeout: time.Minute})
+	ctx = context.WithValue(ctx, oauth2.HTTPClient, &http.Client{Timeout: time.Minute, CheckRedirect: security.KeepTLS})
 	if c.CredentialsFile == "" {
 		return googleauth.DefaultTokens(ctx, scope)
 	}

@@ -7,6 +7,8 @@ import (
 
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/credentials/insecure"
+
+	"github.com/ringctl/ringctl/internal/support/security"
 )
 
 // Credentials returns the credentials of connections between nodes, for clients and servers. conf returns the current
@@ -25,7 +27,8 @@ type reloading struct {
 
 // ClientHandshake implements credentials.TransportCredentials.
 func (r reloading) ClientHandshake(ctx context.Context, authority string, conn net.Conn) (net.Conn, credentials.AuthInfo, error) {
-	return credentials.NewTLS(r.conf()).ClientHandshake(ctx, authority, conn)
+	conn, info, err := credentials.NewTLS(r.conf()).ClientHandshake(ctx, authority, conn)
+	return conn, info, security.ExplainHandshake(err)
 }
 
 // ServerHandshake implements credentials.TransportCredentials.

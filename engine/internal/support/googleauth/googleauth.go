@@ -12,6 +12,7 @@ import (
 	"golang.org/x/oauth2/google"
 
 	"github.com/ringctl/ringctl/internal/support/renewing"
+	"github.com/ringctl/ringctl/internal/support/security"
 	"github.com/ringctl/ringctl/internal/support/textfile"
 )
 
@@ -19,7 +20,8 @@ const fileVariable = "GOOGLE_APPLICATION_CREDENTIALS"
 
 // DefaultTokens returns the tokens of the application default credentials.
 func DefaultTokens(ctx context.Context, scope string) (renewing.Tokens, error) {
-	source, err := defaultSource(context.WithValue(ctx, oauth2.HTTPClient, &http.Client{Timeout: time.Minute}), scope)
+	client := &http.Client{Timeout: time.Minute, CheckRedirect: security.KeepTLS}
+	source, err := defaultSource(context.WithValue(ctx, oauth2.HTTPClient, client), scope)
 	return renewing.NewTokens("Google", func(context.Context) (*oauth2.Token, error) { return source.Token() }), err
 }
 

@@ -55,7 +55,7 @@ func Open(cfg Config, log *slog.Logger) (*Store, error) {
 		return nil, errors.New("consul: http_client_timeout must be above 0")
 	}
 	transport := cfg.TLS.Transport(&http.Transport{Proxy: http.ProxyFromEnvironment})
-	web := &http.Client{Timeout: cfg.HTTPClientTimeout, Transport: transport}
+	web := &http.Client{Timeout: cfg.HTTPClientTimeout, Transport: transport, CheckRedirect: security.KeepTLS}
 	client, err := api.NewClient(&api.Config{
 		Address: cfg.Host, Token: cfg.ACLToken,
 		HttpClient: web,
