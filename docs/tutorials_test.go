@@ -14,6 +14,10 @@ import (
 )
 
 func TestMain(m *testing.M) {
+	if addr := os.Getenv(storeVariable); addr != "" {
+		fmt.Fprintln(os.Stderr, serveStore(addr))
+		return
+	}
 	defer testbin.Remove()
 	m.Run()
 }
@@ -84,7 +88,8 @@ func readings(pages map[string]string) map[string]reading {
 	practiceFiles, practiceCluster := practice[:1], practice[:2]
 	ownCluster := []step{succeeds(threeIngesters)}
 	return map[string]reading{
-		"tutorials/demo.md": {ownTest: true},
+		"tutorials/demo.md":          {ownTest: true},
+		"tutorials/first-cluster.md": {before: startStore("127.0.0.1:9000")},
 		"tutorials/loki-mimir.md": {
 			before: ownCluster, replace: map[string]string{"loki-": "ingester-"},
 			phrases: []string{

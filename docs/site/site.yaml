@@ -23,6 +23,7 @@ nav:
       - tutorials/demo.md
       - tutorials/loki-mimir.md
       - tutorials/your-cluster.md
+      - tutorials/tempod.md
       - tutorials/*
       - recipes/practice.md
   - Recipes:
