@@ -13,6 +13,8 @@ import (
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/internal/spans/traceapi"
+	"github.com/ringctl/ringctl/internal/spans/traceql"
+	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 const (
@@ -32,6 +34,8 @@ type Coverage struct {
 	Pins bool
 	// Unsearched describes what is stored outside of the search.
 	Unsearched []string
+	// Missing describes what the slices may miss; "" if they find what one search would.
+	Missing string
 }
 
 // Cover divides a search into slices. With all, it ignores the range of the search, and covers everything stored.
@@ -64,6 +68,11 @@ func cover(s Search, all bool, stored *traceapi.Stored, now time.Time) *Coverage
 	if isShort || s.Order == "slowest" || HasOrder(s.Query) || hasHint(s.Query, mostRecentHint) {
 		return c
 	}
+	// A condition on whole traces sees only the spans in and near its range, so a slice may cut a long trace.
+	needsWholeTraces := comparesSpans(s.Query)
+	if all && needsWholeTraces {
+		return c
+	}
 	// Spans keep arriving, and a search of the last hour also tells whether the server's lists are complete.
 	ranges := append(slices.Clone(stored.Ranges), traceapi.Range{Start: now.Unix() - 3600, End: now.Unix() + 60})
 	isUnknown := len(stored.Missing) > 0
@@ -75,11 +84,16 @@ func cover(s Search, all bool, stored *traceapi.Stored, now time.Time) *Coverage
 	}
 	longest := cmp.Or(stored.MaxSearch, lastSecond)
 	parts := divide(ranges, want, min(sliceSeconds, longest), manySlices)
-	if parts == nil {
+	if parts == nil || needsWholeTraces {
 		parts = divide(ranges, want, longest, maxSlices)
 	}
 	if parts == nil {
 		return c
+	}
+	if needsWholeTraces && len(parts) > 1 {
+		c.Missing = fmt.Sprintf("traces with spans in two parts of the range, because the query compares the spans "+
+			"of a trace and one search covers at most %s; use --all or a shorter range",
+			humanize.Duration(time.Duration(longest)*time.Second))
 	}
 	if s.Order == "newest" {
 		slices.Reverse(parts)
@@ -89,6 +103,12 @@ func cover(s Search, all bool, stored *traceapi.Stored, now time.Time) *Coverage
 		c.Slices = append(c.Slices, s.within(r))
 	}
 	return c
+}
+
+// comparesSpans reports whether a query needs whole traces. The server reports a mistake in the query.
+func comparesSpans(query string) bool {
+	q, err := traceql.Parse(query)
+	return err == nil && q.NeedsWholeTraces()
 }
 
 func (s Search) within(r traceapi.Range) Search {

@@ -58,3 +58,29 @@ func TestSlicesCoverWhatIsStored(t *testing.T) {
 		}
 	}
 }
+
+func TestConditionsOnWholeTracesAreNotSlicedSilently(t *testing.T) {
+	const day, whole = 24 * 60 * 60, `{ name = "order" } >> { name = "ship" }`
+	now := time.Unix(20_000*day, 0)
+	for _, c := range []struct {
+		query      string
+		all        bool
+		storedDays int64
+		slices     int
+		isMarked   bool
+	}{
+		{whole, true, 20, 1, false},
+		{"{ } | count() > 3", true, 2, 1, false},
+		{whole, false, 5, 1, false},
+		{whole, false, 20, 3, true},
+		{`{ name = "order" }`, false, 20, 20, false},
+	} {
+		stored := &traceapi.Stored{MaxSearch: 7 * day,
+			Ranges: []traceapi.Range{{Start: now.Unix() - c.storedDays*day, End: now.Unix()}}}
+		got := cover(Search{Query: c.query, Start: now.Add(-30 * day * time.Second), End: now}, c.all, stored, now)
+		isOpen := got.Slices[0].End.Unix() == 0
+		if len(got.Slices) != c.slices || isOpen != c.all || (got.Missing != "") != c.isMarked {
+			t.Errorf("%+v: got %+v", c, got)
+		}
+	}
+}

@@ -72,6 +72,9 @@ type Exporter struct {
 // Cover exports the traces of all slices, like [Exporter.Query]. It calls begin before each slice.
 func (e *Exporter) Cover(ctx context.Context, c *Coverage, limit int, begin func(slice int)) error {
 	e.Done.Unsearched = c.Unsearched
+	if c.Missing != "" {
+		e.Done.miss("%s", c.Missing)
+	}
 	for i, s := range c.Slices {
 		begin(i)
 		if err := e.Query(ctx, s, limit); err != nil || e.Done.Limited {

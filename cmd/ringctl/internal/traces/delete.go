@@ -138,6 +138,9 @@ func (o *tracesDeleteOptions) eachMatch(
 	if err != nil {
 		return err
 	}
+	if coverage.Missing != "" {
+		return cli.UsageError("nothing was deleted, because the search could miss %s", coverage.Missing)
+	}
 	for i, slice := range coverage.Slices {
 		begin(i)
 		err := eachPage(ctx, api, slice, func(page *traceclient.Results) error {
