@@ -249,6 +249,9 @@ func (r *jsonReader) one(info *fieldInfo, depth, values int) *JSONError {
 		r.out = closeMessage(r.out, body)
 		return nil
 	}
+	if isID := info.typ == typeTraceID || info.typ == typeSpanID; isID && r.shortLinkID(info) {
+		return nil
+	}
 	at := r.pos
 	v, b, bad := r.scalar(info.typ)
 	if bad != nil && info.typ == typeInt64 && info.oneof && r.largeInteger(at) {

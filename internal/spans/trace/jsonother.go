@@ -79,6 +79,30 @@ func (r *jsonReader) countUnread(key string, from int) {
 	}
 }
 
+// shortLinkID appends the value of a field if it is an ID of a link without its leading zeros, as Grafana saves it.
+// Otherwise it reads nothing.
+func (r *jsonReader) shortLinkID(info *fieldInfo) bool {
+	const traceID, spanID = 1, 2
+	size := len(ID{})
+	switch {
+	case r.skipped == nil:
+		return false
+	case info == lookup(msgLink, spanID):
+		size = len(SpanID{})
+	case info != lookup(msgLink, traceID):
+		return false
+	}
+	from := r.pos
+	if digits, bad := r.stringValue(); bad == nil && len(digits) < 2*size {
+		if id, err := ParseID(string(digits)); err == nil {
+			r.out = appendBytes(r.out, info.num, id[len(id)-size:])
+			return true
+		}
+	}
+	r.pos = from
+	return false
+}
+
 // notUTF8 repairs or refuses a string. Senders produce such strings when they cut a value in the middle of a character.
 func (r *jsonReader) notUTF8(s []byte) ([]byte, *JSONError) {
 	if r.skipped == nil {

@@ -123,15 +123,19 @@ type plainSpan model.SpanModel
 func decodeZipkinJSON(list []byte) ([]*model.SpanModel, error) {
 	var decoded []struct {
 		plainSpan
-		Start  int64 `json:"timestamp"`
-		Micros int64 `json:"duration"`
+		Start  Micros `json:"timestamp"`
+		Micros Micros `json:"duration"`
 		Events []struct {
-			Timestamp int64
+			Timestamp Micros
 			Value     string
 		} `json:"annotations"`
 	}
 	if err := json.Unmarshal(list, &decoded); err != nil {
-		return nil, err
+		var ids []struct{ ID string } // the decoder may have stopped before the ID
+		if json.Unmarshal(list, &ids) == nil && len(ids) == 1 {
+			return nil, fmt.Errorf("span %.32q: %w", ids[0].ID, ExplainJSON(err))
+		}
+		return nil, ExplainJSON(err)
 	}
 	models := make([]*model.SpanModel, len(decoded))
 	for i := range decoded {
@@ -140,10 +144,11 @@ func decodeZipkinJSON(list []byte) ([]*model.SpanModel, error) {
 			return nil, model.ErrValidIDRequired
 		}
 		if d.Duration = time.Duration(d.Micros) * time.Microsecond; d.Start > 0 {
-			d.Timestamp = time.UnixMicro(d.Start)
+			d.Timestamp = time.UnixMicro(int64(d.Start))
 		}
 		for _, e := range d.Events {
-			d.Annotations = append(d.Annotations, model.Annotation{Timestamp: time.UnixMicro(max(e.Timestamp, 0)), Value: e.Value})
+			at := time.UnixMicro(int64(max(e.Timestamp, 0)))
+			d.Annotations = append(d.Annotations, model.Annotation{Timestamp: at, Value: e.Value})
 		}
 		models[i] = (*model.SpanModel)(&d.plainSpan)
 	}

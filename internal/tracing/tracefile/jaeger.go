@@ -37,14 +37,14 @@ type (
 		jaegerIDs
 		ParentSpanID, OperationName string
 		Flags                       uint32
-		StartTime, Duration         uint64
+		StartTime, Duration         translator.Micros
 		References                  []struct {
 			jaegerIDs
 			RefType string
 		}
 		Tags []jaegerTag
 		Logs []struct {
-			Timestamp uint64
+			Timestamp translator.Micros
 			Fields    []jaegerTag
 		}
 		// A span has its process, or names one of its trace.
@@ -68,7 +68,7 @@ func (d *decoder) fromJaegerResponse(ctx context.Context, document []byte) Recor
 	}
 	var r Record
 	if err != nil {
-		r.Damage = fmt.Errorf("invalid Jaeger trace: %w", err)
+		r.Damage = fmt.Errorf("invalid Jaeger trace: %w", translator.ExplainJSON(err))
 	} else if len(response.Errors) > 0 {
 		r.Damage = fmt.Errorf("Jaeger has reported an error: %s", response.Errors[0].Msg)
 	}
@@ -85,7 +85,10 @@ func (d *decoder) addJaegerTrace(ctx context.Context, r *Record, t jaegerTrace) 
 	for _, text := range t.Spans {
 		var s jaegerSpan
 		var span []byte
-		err := json.Unmarshal(text, &s)
+		err := translator.ExplainJSON(json.Unmarshal(text, &s))
+		if err != nil {
+			_ = json.Unmarshal(text, &s.jaegerIDs) // for the message; the decoder may have stopped before them
+		}
 		if _, known := t.Processes[s.ProcessID]; err == nil && !known && s.Process == nil {
 			err = fmt.Errorf("its trace has no process %q", s.ProcessID)
 		}
@@ -114,6 +117,9 @@ func appendField(message []byte, number protowire.Number, value []byte) []byte {
 
 // marshal returns the span in protobuf.
 func (s *jaegerSpan) marshal() ([]byte, error) {
+	if s.StartTime < 0 || s.Duration < 0 {
+		return nil, errors.New("its startTime or duration is negative")
+	}
 	own, err := s.ref()
 	out := jaeger.Span{TraceID: own.TraceID, SpanID: own.SpanID, OperationName: s.OperationName,
 		Flags: jaeger.Flags(s.Flags), Tags: jaegerTags(s.Tags),
