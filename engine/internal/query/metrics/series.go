@@ -3,6 +3,7 @@ package metrics
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"math"
 	"slices"
 
@@ -282,11 +283,16 @@ func (f *seriesBuilder) attach(out []Series, l *FunctionResult, m *traceql.Metri
 	return nil
 }
 
-func (f *seriesBuilder) filterValues(in []Series, m *traceql.MetricSecond) error {
-	bound := m.Value.Value.AsFloat()
-	if m.Value.Value.Type == traceql.TypeDuration {
-		bound /= 1e9
+// inSeriesUnit returns a number of the query in the unit of series, which have durations in seconds.
+func inSeriesUnit(n *traceql.Number) float64 {
+	if n.Value.Type == traceql.TypeDuration {
+		return n.Value.AsFloat() / 1e9
 	}
+	return n.Value.AsFloat()
+}
+
+func (f *seriesBuilder) filterValues(in []Series, m *traceql.MetricSecond) error {
+	bound := inSeriesUnit(m.Value)
 	for _, s := range in {
 		if err := f.ctx.Err(); err != nil {
 			return err
@@ -351,14 +357,14 @@ func (f *seriesBuilder) arithmetic(m *traceql.MetricOp) ([]Series, error) {
 		if err != nil {
 			return nil, err
 		}
-		return right, f.each(right, func(v float64) float64 { return calculate(m.Op, n.Value.AsFloat(), v) })
+		return right, f.each(right, func(v float64) float64 { return calculate(m.Op, inSeriesUnit(n), v) })
 	}
 	left, err := f.expr(m.Left)
 	if err != nil {
 		return nil, err
 	}
 	if n, ok := m.Right.(*traceql.Number); ok {
-		return left, f.each(left, func(v float64) float64 { return calculate(m.Op, v, n.Value.AsFloat()) })
+		return left, f.each(left, func(v float64) float64 { return calculate(m.Op, v, inSeriesUnit(n)) })
 	}
 	right, err := f.expr(m.Right)
 	if err != nil {
@@ -371,6 +377,10 @@ func (f *seriesBuilder) joined(op traceql.Op, left, right []Series) ([]Series, e
 	one := func(i int) (s Series, a, b []float64) { return left[i], left[i].Values, right[0].Values }
 	n := len(left)
 	switch {
+	case unlabelled(left) && unlabelled(right): // Grafana makes the legend from the name
+		name := fmt.Appendf(nil, "(%s %s %s)", left[0].Labels[0].Value.Bytes, op, right[0].Labels[0].Value.Bytes)
+		both := Series{Labels: []eval.Attribute{{Key: LabelName, Value: trace.StringValue(name)}}}
+		return []Series{join(op, both, left[0].Values, right[0].Values)}, nil
 	case unlabelled(right):
 	case unlabelled(left):
 		n = len(right)
@@ -402,8 +412,9 @@ func (f *seriesBuilder) joined(op traceql.Op, left, right []Series) ([]Series, e
 	return out, nil
 }
 
+// unlabelled reports whether a list is one series that has only its name.
 func unlabelled(list []Series) bool {
-	return len(list) == 1 && (len(list[0].Labels) == 0 || len(list[0].Labels) == 1 && list[0].Labels[0].Key == LabelName)
+	return len(list) == 1 && len(list[0].Labels) == 1 && list[0].Labels[0].Key == LabelName
 }
 
 // each applies a function to all values.
@@ -415,25 +426,16 @@ func (f *seriesBuilder) each(list []Series, of func(float64) float64) error {
 		for k, v := range list[i].Values {
 			list[i].Values[k] = of(v)
 		}
-		list[i].Labels = withoutName(list[i].Labels)
 	}
 	return nil
 }
 
 func join(op traceql.Op, s Series, a, b []float64) Series {
-	out := Series{Labels: withoutName(s.Labels), Values: make([]float64, len(a))}
+	out := Series{Labels: s.Labels, Values: make([]float64, len(a))}
 	for i := range a {
 		out.Values[i] = calculate(op, a[i], b[i])
 	}
 	return out
-}
-
-// withoutName removes the name of the function, because it no longer describes the values.
-func withoutName(labels []eval.Attribute) []eval.Attribute {
-	if len(labels) == 1 && labels[0].Key == LabelName {
-		return nil
-	}
-	return labels
 }
 
 // calculate returns NaN for a division by zero.
