@@ -4457,6 +4457,9 @@ components:
             - COMPLETE
             - PARTIAL
           type: string
+        step:
+          pattern: ^-?[0-9]+$
+          type: string
       type: object
     tempopb.Sample:
       additionalProperties: false

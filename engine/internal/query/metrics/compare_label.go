@@ -1,9 +1,6 @@
 package metrics
 
 import (
-	"bytes"
-	"fmt"
-
 	"github.com/ringctl/ringctl/engine/internal/query/eval"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 )
@@ -22,9 +19,5 @@ func comparedValue(v trace.Value) trace.Value {
 	if len(v.Bytes) <= maxComparedValue {
 		return v
 	}
-	var start []byte
-	if v.Kind == trace.KindString {
-		start = bytes.ToValidUTF8(v.Bytes[:shownStart], nil)
-	}
-	return trace.StringValue(fmt.Appendf(start, "… (%d bytes, hash %016x)", len(v.Bytes), eval.Fingerprint(&v)))
+	return trace.StringValue(eval.Abbreviate(v, shownStart))
 }

@@ -361,9 +361,11 @@ func (d *resultBuilder) span(sp *Span, row uint32) {
 	}
 }
 
-// owned copies a value that points into a column.
+// owned copies a value that points into a column, or the beginning of a long text.
 func (d *resultBuilder) owned(v trace.Value) trace.Value {
 	switch {
+	case v.Kind == trace.KindString && len(v.Bytes) > eval.MaxShown:
+		v.Bytes = eval.Shorten(v.Bytes)
 	case len(v.Bytes) > 0:
 		b := d.text.take(len(v.Bytes))
 		copy(b, v.Bytes)

@@ -56,6 +56,7 @@ func (c *valueCollector) addString(b []byte) {
 	if len(b) >= longValue {
 		c.longBytes += len(b)
 	}
+	b = eval.Shorten(b)
 	if c.seen.knows(b) {
 		c.stale++
 		return
@@ -156,7 +157,8 @@ func (c *valueCollector) knows(v eval.Value) bool {
 		return !slices.ContainsFunc(v.Elements, func(e eval.Value) bool { return !c.knows(e) })
 	}
 	if v.Type == traceql.TypeString {
-		return len(v.Text) == 0 && c.attr.Intrinsic != traceql.NotIntrinsic || c.seen.knows(v.Text)
+		isIgnored := len(v.Text) == 0 && c.attr.Intrinsic != traceql.NotIntrinsic
+		return isIgnored || c.seen.knows(eval.Shorten(v.Text))
 	}
 	t, ok := valueOf(v)
 	if !ok {

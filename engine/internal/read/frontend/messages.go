@@ -35,14 +35,16 @@ func traceMessage(t *search.Trace, padID bool) *tempopb.TraceSearchMetadata {
 	}
 	m := &tempopb.TraceSearchMetadata{TraceID: id, RootServiceName: noRoot, StartTimeUnixNano: uint64(max(t.Start, 0)), DurationMs: durationMs(t)}
 	if t.HasRoot {
-		m.RootServiceName, m.RootTraceName = validText(t.RootService), validText(t.RootName)
+		m.RootServiceName = validText(shortName(t.RootService))
+		m.RootTraceName = validText(shortName(t.RootName))
 	}
 	for i := range t.Sets {
 		set := &t.Sets[i]
 		out := &tempopb.SpanSet{Matched: uint32(set.Matched), Attributes: keyValues(withPlainValues(set.Attrs))}
 		for k := range set.Spans {
 			span := &set.Spans[k]
-			out.Spans = append(out.Spans, &tempopb.Span{SpanID: hex.EncodeToString(span.ID[:]), Name: validText(span.Name),
+			out.Spans = append(out.Spans, &tempopb.Span{SpanID: hex.EncodeToString(span.ID[:]),
+				Name:              validText(shortName(span.Name)),
 				StartTimeUnixNano: uint64(max(span.Start, 0)), DurationNanos: uint64(span.Duration),
 				Attributes: keyValues(withPlainValues(span.Attrs))})
 		}
@@ -55,7 +57,8 @@ func traceMessage(t *search.Trace, padID bool) *tempopb.TraceSearchMetadata {
 		m.ServiceStats = make(map[string]*tempopb.ServiceStats, len(t.Services))
 	}
 	for _, s := range t.Services {
-		m.ServiceStats[validText(s.Name)] = &tempopb.ServiceStats{SpanCount: uint32(s.Spans), ErrorCount: uint32(s.Errors)}
+		name := validText(shortName(s.Name))
+		m.ServiceStats[name] = &tempopb.ServiceStats{SpanCount: uint32(s.Spans), ErrorCount: uint32(s.Errors)}
 	}
 	return m
 }
@@ -99,7 +102,7 @@ func (m *metricsResult) status() (tempopb.PartialStatus, string) {
 // because a sample takes several times as much memory there as in the result.
 func (m *metricsResult) sendRange(send func(*tempopb.QueryRangeResponse) error) error {
 	newMessage := func() *tempopb.QueryRangeResponse {
-		out := &tempopb.QueryRangeResponse{Metrics: m.searchMetrics(&m.SeriesSet.Stats)}
+		out := &tempopb.QueryRangeResponse{Metrics: m.searchMetrics(&m.SeriesSet.Stats), Step: uint64(m.Step)}
 		out.Status, out.Message = m.status()
 		return out
 	}

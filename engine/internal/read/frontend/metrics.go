@@ -58,7 +58,7 @@ func (s *session) serveQueryRange(w *response, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return m.encodeRange(s.jsonStream(w))
+	return m.encodeRange(s.jsonStream(w), acceptsStep(r.UserAgent()))
 }
 
 // serveQueryInstant serves /api/metrics/query.
@@ -177,7 +177,7 @@ func withoutRepeats(labels []eval.Attribute) []eval.Attribute {
 }
 
 // encodeRange sends a tempopb.QueryRangeResponse. Steps without a value are omitted.
-func (m *metricsResult) encodeRange(out *textStream) (err error) {
+func (m *metricsResult) encodeRange(out *textStream, withStep bool) (err error) {
 	b := []byte(`{"series":[`)
 	var stamps [][]byte // the start of the sample of each step
 	for i := range m.Series {
@@ -193,6 +193,9 @@ func (m *metricsResult) encodeRange(out *textStream) (err error) {
 		}
 	}
 	b = appendSearchMetrics(append(b, ']'), m.result, &m.SeriesSet.Stats)
+	if withStep {
+		b = appendNumber(b, `,"step":"`, m.Step)
+	}
 	return out.end(append(appendPartial(b, m.missing), '}'))
 }
 

@@ -12,7 +12,8 @@ import (
 // withPlainValues returns the attributes of a search result in the form that Grafana's data source can show: each
 // value is a string, a number or a boolean. Any other value becomes text, so a map is sent as the string {"a":"b"}.
 func withPlainValues(attrs []eval.Attribute) []eval.Attribute {
-	if !slices.ContainsFunc(attrs, func(a eval.Attribute) bool { return !isPlain(&a.Value) }) {
+	needsChange := func(a eval.Attribute) bool { return !isPlain(&a.Value) || len(a.Value.Bytes) > eval.MaxShown }
+	if !slices.ContainsFunc(attrs, needsChange) {
 		return attrs
 	}
 	attrs = slices.Clone(attrs)
@@ -30,9 +31,19 @@ func withPlainValues(attrs []eval.Attribute) []eval.Attribute {
 		default:
 			v = trace.StringValue([]byte("nil"))
 		}
+		// Jobs shorten only the strings of spans. They need the values of by() whole, to merge their groups.
+		v.Bytes = eval.Shorten(v.Bytes)
 		attrs[i].Value = v
 	}
 	return attrs
+}
+
+// shortName is [eval.Shorten] for the name of a span or a service. Some libraries name a span after its SQL statement.
+func shortName(name string) string {
+	if len(name) <= eval.MaxShown {
+		return name
+	}
+	return string(eval.Shorten([]byte(name)))
 }
 
 func isPlain(v *trace.Value) bool {

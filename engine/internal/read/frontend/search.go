@@ -124,9 +124,9 @@ func appendTraceResult(b []byte, t *search.Trace, padID bool) []byte {
 	if !t.HasRoot {
 		service, name = noRoot, ""
 	}
-	b = appendString(append(b, `","rootServiceName":`...), service)
+	b = appendString(append(b, `","rootServiceName":`...), shortName(service))
 	if name != "" {
-		b = appendString(append(b, `,"rootTraceName":`...), name)
+		b = appendString(append(b, `,"rootTraceName":`...), shortName(name))
 	}
 	b = appendNumber(b, `,"startTimeUnixNano":"`, max(t.Start, 0))
 	if ms := durationMs(t); ms > 0 {
@@ -164,7 +164,7 @@ func appendServices(b []byte, services []search.ServiceStats) []byte {
 		if i > 0 {
 			b = append(b, ',')
 		}
-		b = append(appendString(b, s.Name), `:{"spanCount":`...)
+		b = append(appendString(b, shortName(s.Name)), `:{"spanCount":`...)
 		b = strconv.AppendInt(b, int64(s.Spans), 10)
 		if s.Errors > 0 {
 			b = strconv.AppendInt(append(b, `,"errorCount":`...), int64(s.Errors), 10)
@@ -185,7 +185,7 @@ func appendSpanSet(b []byte, set *search.SpanSet) []byte {
 		b = hex.AppendEncode(b, span.ID[:])
 		b = append(b, '"')
 		if span.Name != "" {
-			b = appendString(append(b, `,"name":`...), span.Name)
+			b = appendString(append(b, `,"name":`...), shortName(span.Name))
 		}
 		b = appendNumber(b, `,"startTimeUnixNano":"`, max(span.Start, 0))
 		b = appendNumber(b, `,"durationNanos":"`, span.Duration)

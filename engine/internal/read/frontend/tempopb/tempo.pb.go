@@ -1409,6 +1409,7 @@ type QueryRangeResponse struct {
 	Metrics       *SearchMetrics         `protobuf:"bytes,2,opt,name=metrics,proto3" json:"metrics,omitempty"`
 	Status        PartialStatus          `protobuf:"varint,3,opt,name=status,proto3,enum=tempopb.PartialStatus" json:"status,omitempty"`
 	Message       string                 `protobuf:"bytes,4,opt,name=message,proto3" json:"message,omitempty"`
+	Step          uint64                 `protobuf:"varint,5,opt,name=step,proto3" json:"step,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1469,6 +1470,13 @@ func (x *QueryRangeResponse) GetMessage() string {
 		return x.Message
 	}
 	return ""
+}
+
+func (x *QueryRangeResponse) GetStep() uint64 {
+	if x != nil {
+		return x.Step
+	}
+	return 0
 }
 
 type TimeSeries struct {
@@ -1937,12 +1945,13 @@ const file_tempo_proto_rawDesc = "" +
 	"\x03end\x18\x03 \x01(\x04R\x03end\x12\x12\n" +
 	"\x04step\x18\x04 \x01(\x04R\x04step\x12\x1c\n" +
 	"\texemplars\x18\x10 \x01(\rR\texemplars\x12\x1c\n" +
-	"\tmaxSeries\x18\x11 \x01(\rR\tmaxSeries\"\xbd\x01\n" +
+	"\tmaxSeries\x18\x11 \x01(\rR\tmaxSeries\"\xd1\x01\n" +
 	"\x12QueryRangeResponse\x12+\n" +
 	"\x06series\x18\x01 \x03(\v2\x13.tempopb.TimeSeriesR\x06series\x120\n" +
 	"\ametrics\x18\x02 \x01(\v2\x16.tempopb.SearchMetricsR\ametrics\x12.\n" +
 	"\x06status\x18\x03 \x01(\x0e2\x16.tempopb.PartialStatusR\x06status\x12\x18\n" +
-	"\amessage\x18\x04 \x01(\tR\amessage\"\xa9\x01\n" +
+	"\amessage\x18\x04 \x01(\tR\amessage\x12\x12\n" +
+	"\x04step\x18\x05 \x01(\x04R\x04step\"\xa9\x01\n" +
 	"\n" +
 	"TimeSeries\x12?\n" +
 	"\x06labels\x18\x01 \x03(\v2'.opentelemetry.proto.common.v1.KeyValueR\x06labels\x12)\n" +
