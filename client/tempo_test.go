@@ -68,9 +68,10 @@ func (c *tempoCluster) register(t *testing.T, key, target string, n int, zones .
 	must(t, c.Put(key, d))
 }
 
-// config returns one seed and all HTTP ports.
+// config returns one seed and all HTTP ports. The client is patient, because otherwise it shows a process as unknown
+// after a second, which a busy machine can take to run the process's handler.
 func (c *tempoCluster) config() client.Config {
-	cfg := client.Config{Seeds: c.Seeds()[:1]}
+	cfg := client.Config{Seeds: c.Seeds()[:1], Patient: true}
 	for name := range c.servers {
 		cfg.HTTPPorts = append(cfg.HTTPPorts, c.addr(name).Port)
 	}
