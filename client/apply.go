@@ -41,6 +41,8 @@ var readBackPauses = backoff.Policy{First: 200 * time.Millisecond, Max: 2 * time
 // Apply refuses if an entry has changed, or if a check speaks against the change that did not when it was confirmed. It
 // sends each entry as one message to every node, and polls the nodes until all of them agree. With
 // [model.CodeNotConverged] the result is valid and names the nodes that do not agree yet.
+//
+// Callers that apply plans at the same moment take turns, so each change is checked with the result of the other.
 func (c *Client) Apply(ctx context.Context, p *Plan, o ApplyOptions) (*Result, error) {
 	if err := p.Allowed(o.Force); err != nil {
 		return nil, err
@@ -58,6 +60,11 @@ func (c *Client) Apply(ctx context.Context, p *Plan, o ApplyOptions) (*Result, e
 	if p.drain != nil {
 		return c.applyDrain(ctx, p, o)
 	}
+	endTurn, err := c.awaitTurn(ctx, p)
+	if err != nil {
+		return nil, err
+	}
+	defer endTurn()
 	p, r, err := c.renew(ctx, p, o.Force)
 	if err != nil {
 		return nil, err
@@ -65,20 +72,19 @@ func (c *Client) Apply(ctx context.Context, p *Plan, o ApplyOptions) (*Result, e
 	if err := c.forgetDisks(ctx, p, o); err != nil {
 		return nil, err
 	}
-	res := &Result{Plan: p, Total: len(p.targets)}
 	start := time.Now()
-	gossiped, err := r.writeInHost(ctx, p.changes())
+	sent, inHost, err := c.write(ctx, p, r)
 	if err != nil {
-		return nil, model.Fail(model.CodeNoView, string(p.Action)+" "+p.Ring, "", "cannot change the ring: %w", err)
+		return nil, err
 	}
-	if r.host != nil && len(gossiped) == 0 {
-		return &Result{Plan: p, Sent: r.Names()[:1], Converged: 1, Total: 1}, nil
+	if err := c.keepOneActive(ctx, p); err != nil {
+		return nil, err
 	}
-	sent, err := source.Deliver(ctx, c.source, p.targets, gossiped...)
-	res.Sent = sent
-	if len(sent) == 0 {
-		return nil, model.Fail(model.CodeNoView, string(p.Action)+" "+p.Ring, "", "no node accepted the change: %w", err)
+	endTurn()
+	if inHost {
+		return &Result{Plan: p, Sent: sent, Converged: 1, Total: 1}, nil
 	}
+	res := &Result{Plan: p, Sent: sent, Total: len(p.targets)}
 	res.Unrecorded = c.recordOperation(ctx, p, o)
 	if o.Sent != nil {
 		o.Sent(sent)
@@ -92,6 +98,24 @@ func (c *Client) Apply(ctx context.Context, p *Plan, o ApplyOptions) (*Result, e
 	err = p.readBack(ctx, c.source, o, res)
 	res.Took = model.Duration(time.Since(start))
 	return res, err
+}
+
+// write makes the changes of a plan, and returns the nodes that have accepted them. inHost is true if all of them went
+// to the stores of the [Host], so that there is nothing to read back.
+func (c *Client) write(ctx context.Context, p *Plan, r *planViews) (sent []string, inHost bool, _ error) {
+	op := string(p.Action) + " " + p.Ring
+	gossiped, err := r.writeInHost(ctx, p.changes())
+	if err != nil {
+		return nil, false, model.Fail(model.CodeNoView, op, "", "cannot change the ring: %w", err)
+	}
+	if r.host != nil && len(gossiped) == 0 {
+		return r.Names()[:1], true, nil
+	}
+	sent, err = source.Deliver(ctx, c.source, p.targets, gossiped...)
+	if len(sent) == 0 {
+		return nil, false, model.Fail(model.CodeNoView, op, "", "no node accepted the change: %w", err)
+	}
+	return sent, false, nil
 }
 
 // readBack polls the targets until all of them have all changes, or the time is up.

@@ -78,6 +78,10 @@ func (c *Client) planPartition(ctx context.Context, r *planViews, req PartitionR
 		}
 	}
 	step.Undo = inverses[req.Action]
+	p.partition = &req
+	if req.Action == Activate {
+		p.reliesOn = r.ownerInstances(target.Key, req.Partition)
+	}
 	p.Steps = []Step{step}
 	switch {
 	case step.Skip:
@@ -86,6 +90,15 @@ func (c *Client) planPartition(ctx context.Context, r *planViews, req PartitionR
 		p.Danger, p.Confirm = Severe, step.ID
 	}
 	return p, nil
+}
+
+// ownerInstances returns the instances that own a partition in any view.
+func (r *planViews) ownerInstances(key string, id int32) []string {
+	owners, _ := r.OwnersOf(key, id)
+	for i, owner := range owners {
+		owners[i] = partition.InstanceOf(owner, id)
+	}
+	return owners
 }
 
 // targetStates are the states that actions give a partition. The others change its lock.
@@ -185,13 +198,7 @@ func (r *planViews) partitionChecks(p *Plan, target *model.PartitionRing, req Pa
 	owners, healthy := r.OwnersOf(target.Key, req.Partition)
 	switch req.Action {
 	case Deactivate:
-		switch reasons := r.judgePartition(target.Key, req.Partition, "INACTIVE"); {
-		case entry.State != partition.Active:
-		case len(reasons) > 0:
-			p.Checks = append(p.Checks, checkOf("active", Block, strconv.Itoa(int(req.Partition)), reasons[0]))
-		default:
-			add("active", Pass, "%s will receive its new data", model.Plural(target.States["ACTIVE"]-1, "ACTIVE partition"))
-		}
+		p.Checks = append(p.Checks, r.deactivationChecks(target, req.Partition, entry.State)...)
 	case Activate:
 		if reasons := r.judgePartition(target.Key, req.Partition, "ACTIVE"); len(reasons) > 0 {
 			p.Checks = append(p.Checks, checkOf("owners", Refuse, strconv.Itoa(int(req.Partition)), reasons[0]))
@@ -199,10 +206,11 @@ func (r *planViews) partitionChecks(p *Plan, target *model.PartitionRing, req Pa
 			add("owners", Pass, "%d of %s healthy", healthy, model.Plural(len(owners), "owner"))
 		}
 	case RemovePartition:
-		if entry.State != partition.Inactive {
+		isAbandoned := entry.State == partition.Pending && len(owners) == 0 // it has never taken a write
+		if entry.State != partition.Inactive && !isAbandoned {
 			add("state", Block, "it is %s; only INACTIVE partitions can be removed (ringctl partition deactivate %d)", entry.State.ShortName(), req.Partition)
 		} else {
-			add("state", Pass, "INACTIVE since %s", model.FormatTime(model.UnixTime(entry.StateTimestamp)))
+			add("state", Pass, "%s since %s", entry.State.ShortName(), model.FormatTime(model.UnixTime(entry.StateTimestamp)))
 		}
 		switch {
 		case len(owners) > 0 && req.drained != nil && req.drained.removeFirst:
@@ -220,9 +228,34 @@ func (r *planViews) partitionChecks(p *Plan, target *model.PartitionRing, req Pa
 			add("data", Pass, "%s", req.drained.step(DrainBlocks).Text)
 			return
 		}
+		if isAbandoned {
+			return
+		}
 		add("data", Warn, "data that only its former owners have becomes unreadable; make sure that blocks contain it")
 	default: // other actions have checks of their own, or touch no data
 	}
+}
+
+// deactivationChecks judges the deactivation of a partition that is ACTIVE or PENDING.
+func (r *planViews) deactivationChecks(target *model.PartitionRing, id int32, state partition.State) (out []Check) {
+	subject := strconv.Itoa(int(id))
+	for _, reason := range r.judgePartition(target.Key, id, "INACTIVE") {
+		switch {
+		case reason.Code == model.ReasonNoActivePartition:
+			return []Check{checkOf("active", Block, subject, reason)}
+		case state == partition.Pending:
+			reason.Text = "queries would fail, because " + reason.Text
+			reason.Remedy = "to get rid of it, forget its owners and run ringctl partition remove " + subject
+			out = []Check{checkOf("owners", Refuse, subject, reason)}
+		default:
+			out = []Check{checkOf("active", Refuse, subject, reason)}
+		}
+	}
+	if len(out) > 0 || state != partition.Active {
+		return out
+	}
+	others := model.Plural(target.States["ACTIVE"]-1, "ACTIVE partition")
+	return []Check{{Name: "active", Level: Pass, ID: subject, Text: others + " will receive its new data"}}
 }
 
 func (r *planViews) ownerStep(p *Plan, target *model.PartitionRing, id string) (Step, error) {

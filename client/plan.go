@@ -106,6 +106,12 @@ type Plan struct {
 	journals []string
 	// again makes the same plan from later views.
 	again func(context.Context, *planViews) (*Plan, error)
+	// views are the views that the plan is based on. They show where the cluster keeps its leases.
+	views []*model.Snapshot
+	// reliesOn are the instances that only the change makes necessary, so that nobody may stop them while it is made.
+	reliesOn []string
+	// partition is the request of a plan that changes a partition ring.
+	partition *PartitionRequest
 	// drain is the request of a drain plan.
 	drain *DrainRequest
 	// job runs the plan of a job.

@@ -26,7 +26,7 @@ func (c *Client) readForPlan(ctx context.Context) (*planViews, error) {
 func (r *planViews) newPlan(action Action, key, name string, danger Danger) *Plan {
 	return &Plan{Action: action, Key: key, Ring: name, Danger: danger, Checks: r.commonChecks(),
 		Views: r.Names(), Unread: r.Failed.Names(), ClusterNow: r.Now, targets: r.Targets, after: r.after,
-		journals: journalAddrs(r.Probes())}
+		journals: journalAddrs(r.Probes()), views: r.All}
 }
 
 // aliveNodes returns the largest number of running nodes in any view, without guests.

@@ -305,28 +305,6 @@ func (j *judge) allFailures(c *scenario) []failure {
 	return failures
 }
 
-// JudgePartition is [Snapshot.Judge] for a change of the state of one partition to "ACTIVE" or "INACTIVE". It returns
-// the failures that the change would add.
-func (s *Snapshot) JudgePartition(r *PartitionRing, id int32, state string) []Reason {
-	p, ok := r.Partition(id)
-	if !ok || p.State == state {
-		return nil
-	}
-	if state != "ACTIVE" {
-		if p.State != "ACTIVE" || r.States["ACTIVE"] > 1 {
-			return nil
-		}
-		return []Reason{{Code: ReasonNoActivePartition, Ring: r.Name, Partitions: []int32{id},
-			Text: "it is the last ACTIVE partition: all writes would fail"}}
-	}
-	after := *r
-	after.Partitions, after.sharded = []Partition{*p}, false
-	after.Partitions[0].State = state
-	c := s.ownersScenario(r)
-	c.cautious = true
-	return (&judge{view: s, ring: c.ring}).explain(attempt{after: c}, c.partitionFailures(&after))
-}
-
 // ownersScenario returns the present scenario of the instance ring with the owners of partitions. Without that ring, no
 // owner serves.
 func (s *Snapshot) ownersScenario(r *PartitionRing) *scenario {

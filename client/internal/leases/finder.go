@@ -117,7 +117,7 @@ func (f *Finder) Collect(ctx context.Context, nodes []model.Node, into *model.Pr
 			into.Leases = append(into.Leases, p.Report.Leases...)
 		}
 	}
-	into.Leases = cleanLeases(into.Leases)
+	into.Leases = withoutTurns(cleanLeases(into.Leases))
 	store := f.storeOf(nodes, into)
 	if store == nil {
 		return
@@ -127,7 +127,7 @@ func (f *Finder) Collect(ctx context.Context, nodes []model.Node, into *model.Pr
 		return
 	}
 	stored, err := store.Apply(ctx, ringapi.NodeRequest{})
-	into.Leases = append(into.Leases, stored...)
+	into.Leases = append(into.Leases, withoutTurns(stored)...)
 	if err != nil {
 		into.LeaseError = err.Error()
 	}

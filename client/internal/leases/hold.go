@@ -84,7 +84,8 @@ func (f *Finder) Renew(ctx context.Context, store Store, l model.Lease, req Requ
 }
 
 func (h *Hold) grant(ctx context.Context) ([]model.Lease, error) {
-	return h.store.Apply(ctx, ringapi.NodeRequest{Grant: &h.Lease, Seconds: h.duration.Seconds()})
+	all, err := h.store.Apply(ctx, ringapi.NodeRequest{Grant: &h.Lease, Seconds: h.duration.Seconds()})
+	return withoutTurns(all), err
 }
 
 // SnapshotFunc reads the current state of the cluster.

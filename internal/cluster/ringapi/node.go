@@ -162,7 +162,8 @@ type Lease struct {
 	Instances []string `json:"instances,omitempty"`
 	// Partition is "RING/NUMBER" for the lease of a drain.
 	Partition string `json:"partition,omitempty"`
-	// Job is "drain-instance", "undo-drain" or "rebalance" for the lease of such a job.
+	// Job is "drain-instance", "undo-drain" or "rebalance" for the lease of such a job. It is "change" for the moment
+	// in which a caller checks and writes a change of a ring.
 	Job     string    `json:"job,omitempty"`
 	Expires time.Time `json:"expires"`
 }

@@ -1,0 +1,148 @@
+package client_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"github.com/ringctl/ringctl/client"
+	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/cluster/partition"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
+)
+
+// TestNoChangeBreaksARequest tries every change on random clusters with faults. If all checks of a change pass without
+// a warning, every request that worked before it must work after it. The requests are tried in the [world].
+func TestNoChangeBreaksARequest(t *testing.T) {
+	testsize.NotShort(t)
+	t.Parallel()
+	passed := map[client.Action]int{}
+	for seed := range *worlds {
+		rng := rand.New(rand.NewPCG(seed, 121))
+		w := randomWorld(rng)
+		if w.hides() || (!w.replicated() && w.partitionKey == "") {
+			continue
+		}
+		w.varyPartitions(rng)
+		for _, c := range w.changes(t) {
+			objects := func(check client.Check) bool { return check.Level != client.Pass }
+			if slices.ContainsFunc(c.checks, objects) {
+				continue
+			}
+			passed[c.action]++
+			if broken := w.brokenIn(c.after); broken != "" {
+				t.Fatalf("seed %d: %s %s breaks %s, with the checks %+v in %+v",
+					seed, c.action, c.subject, broken, c.checks, *w)
+			}
+		}
+	}
+	for _, action := range []client.Action{client.Forget, client.DrainInstance, client.Activate, client.Deactivate} {
+		if passed[action] == 0 {
+			t.Errorf("no cluster allowed %s", action)
+		}
+	}
+}
+
+// varyPartitions adds a partition, takes some owners away, and lets more of them fail than [randomWorld] does.
+func (w *world) varyPartitions(rng *rand.Rand) {
+	if w.partitionKey == "" {
+		return
+	}
+	states := []partition.State{partition.Active, partition.Active, partition.Inactive, partition.Pending}
+	w.partitions = append(w.partitions, part{state: states[rng.IntN(len(states))]})
+	for n := range w.partitions {
+		w.partitions[n].owners = nil
+	}
+	for n := range w.members {
+		m := &w.members[n]
+		p := &w.partitions[rng.IntN(len(w.partitions))]
+		p.owners = append(p.owners, m.id)
+		m.dead = m.dead || rng.IntN(6) == 0
+	}
+}
+
+// change is a change of a world, with the checks that ringctl has for it.
+type change struct {
+	action  client.Action
+	subject string
+	checks  []client.Check
+	after   *world
+}
+
+// changes returns all changes that are possible in the world.
+func (w *world) changes(t *testing.T) (out []change) {
+	view := w.snapshot()
+	for _, m := range w.members {
+		forgotten := w.changed(func(*member) {})
+		forgotten.members = slices.DeleteFunc(forgotten.members, func(o member) bool { return o.id == m.id })
+		if m.dead { // the check of the heartbeat refuses the others
+			out = append(out, change{client.Forget, m.id, client.ForgetChecks(view, &view.Rings[0], m.id), forgotten})
+		}
+		if w.replicated() {
+			drained := w.changed(func(o *member) { o.readOnly = o.id == m.id })
+			checks := []client.Check{client.DrainCheck(view, &view.Rings[0], m.id)}
+			out = append(out, change{client.DrainInstance, m.id, checks, drained})
+		}
+	}
+	states := map[client.Action]partition.State{client.Activate: partition.Active,
+		client.Deactivate: partition.Inactive, client.RemovePartition: partition.Deleted}
+	for n, p := range w.partitions {
+		for _, action := range []client.Action{client.Activate, client.Deactivate, client.RemovePartition} {
+			checks, err := client.PartitionChecks(view, client.PartitionRequest{Partition: int32(n), Action: action})
+			if err != nil {
+				t.Fatalf("%s partition %d in %+v: %v", action, n, *w, err)
+			}
+			if p.state != states[action] {
+				after := w.changed(func(*member) {})
+				after.partitions[n] = part{state: states[action], owners: p.owners}
+				out = append(out, change{action, fmt.Sprint(n), checks, after})
+			}
+		}
+	}
+	return out
+}
+
+// brokenIn names a request that works in the world and fails in another; "" if there is none.
+func (w *world) brokenIn(after *world) string {
+	if w.answersQueries() && !after.answersQueries() {
+		return "queries"
+	}
+	for _, m := range w.members {
+		for _, token := range m.tokens {
+			if w.replicated() && w.writeSucceeds(token-1) && !after.writeSucceeds(token-1) {
+				return fmt.Sprint("the write of key ", token-1)
+			}
+		}
+	}
+	for n := range w.partitions {
+		if w.storesKeysOf(n) && !after.storesKeysOf(n) {
+			return fmt.Sprint("the writes of the keys of partition ", n)
+		}
+	}
+	return ""
+}
+
+func (w *world) answersQueries() bool {
+	if w.replicated() {
+		return w.querySucceeds()
+	}
+	return !slices.ContainsFunc(w.partitions, func(p part) bool {
+		if p.state == partition.Active { // queries need the same owners in both states, and writes do not matter here
+			p = part{state: partition.Inactive, owners: p.owners}
+		}
+		return p.state != partition.Deleted && w.partitionFailure(p) != model.ReasonCode("")
+	})
+}
+
+// storesKeysOf reports whether a write succeeds whose key falls on a partition. It goes to the next ACTIVE one.
+func (w *world) storesKeysOf(n int) bool {
+	for step := range w.partitions {
+		p := w.partitions[(n+step)%len(w.partitions)]
+		if p.state == partition.Active {
+			stores := func(m member) bool { return slices.Contains(p.owners, m.id) && writable(m) }
+			return w.path != "partitions" || count(w.members, stores) > len(p.owners)/2
+		}
+	}
+	return false
+}
