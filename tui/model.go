@@ -153,7 +153,7 @@ func (m *Model) route(msg tea.Msg) tea.Cmd {
 	case queriesMsg:
 		m.onQueries(msg)
 	case cancelledMsg:
-		m.notify(msg.text)
+		m.onCancelled(msg)
 	case demoMsg:
 		return m.onDemo(msg)
 	case planMsg:

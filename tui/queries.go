@@ -35,7 +35,11 @@ type (
 		recent  *traceapi.QueryFormList
 		err     error
 	}
-	cancelledMsg struct{ text string }
+	cancelledMsg struct {
+		text string
+		// query is set if that one query was cancelled.
+		query screen.CancelQueries
+	}
 )
 
 const (
@@ -43,6 +47,8 @@ const (
 	queriesTimeout = 10 * time.Second
 	// concurrentCancels bounds the requests that cancel the queries of a tenant.
 	concurrentCancels = 8
+	// allTenants replaces the tenant whose traces the dashboard shows. The query that hurts is usually another tenant's.
+	allTenants = ""
 )
 
 // showQueries opens the screen of the queries.
@@ -66,9 +72,9 @@ func (m *Model) readQueriesIfDue() tea.Cmd {
 		ctx, cancel := context.WithTimeout(s.ctx, queriesTimeout)
 		defer cancel()
 		msg := queriesMsg{queries: q}
-		msg.running, msg.err = q.source.RunningQueries(ctx, s.about.Tenant)
+		msg.running, msg.err = q.source.RunningQueries(ctx, allTenants)
 		if msg.err == nil {
-			msg.recent, msg.err = q.source.RecentQueries(ctx, s.about.Tenant)
+			msg.recent, msg.err = q.source.RecentQueries(ctx, allTenants)
 		}
 		return msg
 	}
@@ -101,7 +107,7 @@ func (m *Model) cancelQueries(a screen.CancelQueries, reason string) tea.Cmd {
 		if a.ID == "" {
 			list, err := s.queries.source.RunningQueries(ctx, a.Tenant)
 			if err != nil {
-				return cancelledMsg{"cannot cancel: " + err.Error()}
+				return cancelledMsg{text: "cannot cancel: " + err.Error()}
 			}
 			ids = nil
 			for _, q := range list.Queries {
@@ -118,8 +124,18 @@ func (m *Model) cancelQueries(a screen.CancelQueries, reason string) tea.Cmd {
 			})
 		}
 		_ = requests.Wait() // the errors are in errs
-		return cancelledMsg{describeCancellation(errs)}
+		msg := cancelledMsg{text: describeCancellation(errs)}
+		if a.ID != "" && errs[0] == nil {
+			msg.text += "; if it returns, press b for an override that blocks it"
+			msg.query = a
+		}
+		return msg
 	}
+}
+
+func (m *Model) onCancelled(msg cancelledMsg) {
+	m.session.screens.queries.KeepSelected(msg.query.ID)
+	m.notify(msg.text)
 }
 
 func describeCancellation(errs []error) string {
@@ -141,5 +157,5 @@ func describeCancellation(errs []error) string {
 	case cancelled < len(errs):
 		return text + "; the others had ended"
 	}
-	return text + "; if they return, press b for an override that blocks them"
+	return text
 }

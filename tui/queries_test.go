@@ -12,6 +12,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ringctl/ringctl/internal/spans/traceapi"
+	"github.com/ringctl/ringctl/tui/screen"
 )
 
 // fakeQueries has running queries until they are cancelled.
@@ -45,10 +46,11 @@ func (f *fakeQueries) CancelQuery(_ context.Context, _, id, reason string) (*tra
 func TestCancelsQueries(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		source, cluster := scriptSource("traces"), &fakeQueries{running: []traceapi.Query{
-			{ID: "q1", Tenant: "batch", Text: "{ .first }"}, {ID: "q2", Tenant: "batch", Text: "{ .second }"},
+			{ID: "q1", Tenant: "batch", Text: "{ .first }"},
+			{ID: "q2", Tenant: "batch", Text: "{ .second }", Form: "{ .second }"},
 			{ID: "q3", Tenant: "shop", Text: "{ .innocent }"}, {ID: "q4", Tenant: "batch", Text: "{ .fourth }"},
 		}}
-		source.about.Traces, source.about.Tenant = cluster, ""
+		source.about.Traces, source.about.Tenant = cluster, "shop" // its tenant hides no query of another
 		d := drive(source, Options{})
 		defer d.end()
 		d.press("Q")
@@ -63,6 +65,12 @@ func TestCancelsQueries(t *testing.T) {
 		d.expect(t, "Enter cancels q2 of batch")
 		d.press("x", "enter")
 		d.expect(t, "cancelled 1 of 1")
+		d.wait(2 * time.Second) // the list no longer has it
+		d.expect(t, "the cancelled query from")
+		action, _ := d.session.screens.queries.HandleKey("b")
+		if rule, _ := action.(screen.Copy); !strings.Contains(rule.Text, "form: '{ .second }'") {
+			t.Errorf("got %+v, want a rule for the cancelled query", action)
+		}
 		d.press("v", "T", "y", "enter")
 		d.expect(t, "cancelled 2 of 2")
 		d.wait(2 * time.Second)

@@ -29,6 +29,10 @@ type Queries struct {
 	since           time.Time
 	remark          string // about what the lists lack
 	err             error
+	// asked is the query of the last C. Once it is cancelled, it stays selected until the user selects another row.
+	// Otherwise the cursor would land on the next query, and b would copy a rule for that one.
+	asked       queryRow
+	isCancelled bool
 }
 
 // queryRow is a running query, or a form of finished ones.
@@ -93,6 +97,22 @@ func (q *Queries) SetFilter(f viewmodel.Filter) {
 	}
 }
 
+// KeepSelected keeps the query with an ID selected, although it has been cancelled and leaves the list.
+func (q *Queries) KeepSelected(id string) { q.isCancelled = id != "" && id == q.asked.id }
+
+// selected returns the row that keys act on; nil if there is none.
+func (q *Queries) selected() *queryRow {
+	if q.isCancelled {
+		ended := q.asked
+		ended.id = ""
+		return &ended
+	}
+	if t := q.focused(); t.selected() >= 0 {
+		return &t.all[t.selected()]
+	}
+	return nil
+}
+
 func (q *Queries) focused() *queryTable { return ternary(q.inRecent, &q.recent, &q.running) }
 
 // Click selects the row at a position on the screen.
@@ -100,6 +120,7 @@ func (q *Queries) Click(x, y int) bool {
 	inRunning, inRecent := q.running.Click(x, y), q.recent.Click(x, y)
 	if inRunning || inRecent {
 		q.inRecent = inRecent
+		q.isCancelled = false
 	}
 	return inRunning || inRecent
 }
@@ -109,18 +130,21 @@ func (q *Queries) HandleKey(key string) (Action, bool) {
 	t := q.focused()
 	if key == "v" {
 		q.inRecent = !q.inRecent
+		q.isCancelled = false
 		return nil, true
 	}
 	if t.list.HandleKey(key) {
+		q.isCancelled = false
 		return nil, true
 	}
 	if !slices.Contains([]string{"C", "T", "b", "y"}, key) {
 		return nil, false
 	}
-	if t.selected() < 0 {
+	row := q.selected()
+	if row == nil {
 		return Notify{Text: "no query is selected; v selects the other list"}, true
 	}
-	switch row := &t.all[t.selected()]; {
+	switch {
 	case key == "y":
 		return Copy{What: "query", Text: jsonText(row.source)}, true
 	case key == "b":
@@ -130,6 +154,7 @@ func (q *Queries) HandleKey(key string) (Action, bool) {
 	case row.id == "":
 		return Notify{Text: "these queries have ended; T cancels the running ones of " + row.tenant}, true
 	default:
+		q.asked = *row
 		return CancelQueries{Tenant: row.tenant, ID: row.id}, true
 	}
 }
@@ -161,20 +186,33 @@ func (q *Queries) View(c widget.Canvas, env Env) {
 	}
 	const details = 3
 	h := (c.H - details) / 2
-	upper := c.Top(h).Box("Running queries", strconv.Itoa(len(q.running.rows))).Inset(1)
+	upper := c.Top(h).Box("Running queries", q.running.ofAll(strconv.Itoa(len(q.running.rows)))).Inset(1)
 	q.running.draw(upper, "AGE", "JOBS", "QUERY", "no query is running")
 	title := "Finished in the last " + since(env.Now, q.since)
-	lower := c.Sub(0, h, c.W, c.H-details-h).Box(title, count(len(q.recent.rows), "form")).Inset(1)
+	lower := c.Sub(0, h, c.W, c.H-details-h).Box(title, q.recent.ofAll(count(len(q.recent.rows), "form"))).Inset(1)
 	q.recent.draw(lower, "LONGEST", "COUNT", "FORM", "no query has ended")
 	otherCursor := ternary(q.inRecent, upper, lower).Sub(0, 1, 1, h-3)
 	otherCursor.Fill(widget.Style{})
-	if t := q.focused(); t.selected() >= 0 {
-		t.all[t.selected()].drawInFull(c.Sub(1, c.H-details, c.W-2, details))
+	inFull := c.Sub(1, c.H-details, c.W-2, details)
+	if q.isCancelled {
+		cursor := ternary(q.inRecent, lower, upper).Sub(0, 1, 1, h-3)
+		cursor.Fill(widget.Style{})
+	}
+	if row := q.selected(); row != nil {
+		row.drawInFull(inFull, ternary(q.isCancelled, "the cancelled query", row.id))
 	}
 }
 
-func (r *queryRow) drawInFull(c widget.Canvas) {
-	about := strings.TrimSpace(r.id + " from " + cmp.Or(r.caller.String(), "the cluster itself"))
+// ofAll adds to the number of rows how many the filter hides.
+func (t *queryTable) ofAll(shown string) string {
+	if hidden := len(t.all) - len(t.rows); hidden > 0 {
+		return fmt.Sprintf("%s, %d hidden by the filter", shown, hidden)
+	}
+	return shown
+}
+
+func (r *queryRow) drawInFull(c widget.Canvas, name string) {
+	about := strings.TrimSpace(name + " from " + cmp.Or(r.caller.String(), "the cluster itself"))
 	if r.caller.Panel != "" {
 		about += ", panel " + r.caller.Panel
 	}

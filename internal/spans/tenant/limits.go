@@ -140,7 +140,7 @@ func (l *Limits) Validate() error {
 		add("ingestion.artificial_delay", "must be at most 1m, because senders would time out, got %s", in.ArtificialDelay)
 	}
 	for i := range l.Read.BlockedQueries {
-		l.Read.BlockedQueries[i].validate(i, add)
+		errs = append(errs, l.Read.BlockedQueries[i].check(i, 0))
 	}
 	l.MetricsGenerator.validate(add)
 	l.CostAttribution.validate(add)

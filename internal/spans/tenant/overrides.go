@@ -145,8 +145,29 @@ func sortedKeys[V any](m map[string]V) []string {
 	return slices.Sorted(maps.Keys(m))
 }
 
-// merged returns base with the limits of an entry, and checks the result.
+// merged returns base with the limits of an entry, and checks the result. The blocked queries of the entry are added to
+// those of base, so that a tenant's first rule does not lift the rules for all tenants. Only an empty list does that.
 func merged(base Limits, entry *yaml.Node) (Limits, error) {
-	err := yamltree.Decode(entry, &base)
-	return base, errors.Join(err, base.Validate())
+	inherited := base.Read.BlockedQueries
+	base.Read.BlockedQueries = nil
+	errs := []error{yamltree.Decode(entry, &base)}
+	own := base.Read.BlockedQueries
+	base.Read.BlockedQueries = nil
+	errs = append(errs, base.Validate())
+	for i := range own {
+		errs = append(errs, own[i].check(i, lineOfRule(entry, i)))
+	}
+	if isEmptyList := own != nil && len(own) == 0; !isEmptyList {
+		base.Read.BlockedQueries = slices.Concat(own, inherited)
+	}
+	return base, errors.Join(errs...)
+}
+
+// lineOfRule returns the line of a blocked query in an entry; 0 if it is unknown.
+func lineOfRule(entry *yaml.Node, index int) int {
+	rules := yamltree.Get(entry, "read", "blocked_queries")
+	if rules == nil || index >= len(rules.Content) {
+		return 0
+	}
+	return rules.Content[index].Line
 }

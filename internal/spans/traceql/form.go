@@ -4,11 +4,12 @@ import "strings"
 
 // Form returns a query without its values: strings, numbers and durations become "?", and comments and spacing are
 // made uniform. So the queries that a dashboard makes from one template have one form. The text from the first
-// invalid token on becomes one "?".
+// invalid token on becomes one "?". The form of a form is that form, with uniform spacing.
 func Form(query string) string {
 	var form strings.Builder
 	form.Grow(len(query) + 8)
-	l, previous := lexer{query: query}, token{}
+	l := lexer{query: query, isForm: true}
+	var previous token
 	for {
 		t, err := l.next()
 		if err == nil && t.kind == tokEnd {
@@ -28,6 +29,15 @@ func Form(query string) string {
 		}
 		previous = t
 	}
+}
+
+// CheckForm returns an *Error if no valid query has the syntax of a text, in which "?" stands for any value.
+func CheckForm(form string) error {
+	p := &parser{lex: lexer{query: form, isForm: true}}
+	if _, err := p.query(); err != nil {
+		return err
+	}
+	return nil
 }
 
 // isValue reports whether a literal that starts with a byte is a string or a number, and not a word such as true.

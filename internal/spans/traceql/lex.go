@@ -47,6 +47,8 @@ func (t token) describe() string {
 type lexer struct {
 	query string
 	pos   int
+	// isForm is true if "?" stands for any value, see [Form].
+	isForm bool
 }
 
 // The operators, longest first, because the longest match decides.
@@ -77,6 +79,11 @@ func (l *lexer) next() (token, *Error) {
 	rest := l.query[l.pos:]
 	c := rest[0]
 	switch {
+	case c == '?' && l.isForm:
+		l.pos++
+		t.kind = tokLit
+		t.lit = Static{Type: TypeInt, Int: 1} // the grammar accepts it wherever a value can stand
+		return t, nil
 	case c == '"' || c == '`':
 		return l.str(t)
 	case c >= '0' && c <= '9':

@@ -98,7 +98,7 @@ func (p *parser) compareArgs(m *MetricPipe) *Error {
 	switch {
 	case n == 2:
 		return p.errorf(p.tok.pos, "give both in Unix nanoseconds", "compare() needs start and end together")
-	case n == 3 && args[1] >= args[2]:
+	case n == 3 && args[1] >= args[2] && !p.lex.isForm:
 		return p.errorf(p.tok.pos, "give the earlier time first, in Unix nanoseconds", "compare() needs a start before its end")
 	case n > 0:
 		m.TopN, m.Start, m.End = int(args[0]), args[1], args[2]

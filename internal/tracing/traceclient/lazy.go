@@ -72,8 +72,7 @@ func call[T any](ctx context.Context, l *Lazy, tenant string, request func(*Clie
 		return nil, err
 	}
 	if c.cfg.Tenant != tenant {
-		c = &Client{cfg: c.cfg, http: c.http}
-		c.cfg.Tenant = tenant
+		c = c.ForTenant(tenant)
 	}
 	if result, err = request(c); model.CodeOf(err) == model.CodeNoView && ctx.Err() == nil {
 		c = nil

@@ -9,6 +9,13 @@ import (
 	"github.com/ringctl/ringctl/internal/spans/traceapi"
 )
 
+// ForTenant returns a client with the same connections for another tenant. With "", its requests name no tenant.
+func (c *Client) ForTenant(tenant string) *Client {
+	other := &Client{cfg: c.cfg, http: c.http}
+	other.cfg.Tenant = tenant
+	return other
+}
+
 // RunningQueries lists the running queries of tempod.
 func (c *Client) RunningQueries(ctx context.Context) (*traceapi.QueryList, error) {
 	list, err := administer[traceapi.QueryList](ctx, c, http.MethodGet, traceapi.Queries, nil)

@@ -45,15 +45,28 @@ one FORM, and are one row. RANGE and CALLER belong to the longest of them.`,
 	return cli.WithRules(c, cli.Unused(ringFlags), cli.UnusedWith(cli.DiscoveryFlags, "api"))
 }
 
+// queriesAPI returns a client for the tenant of --tenant, or else for all tenants. The tenant of a context or of a
+// variable selects whose traces to read, but the query that hurts is usually another tenant's.
+func (o *Options) queriesAPI(ctx context.Context) (*traceclient.Client, error) {
+	api, err := o.API(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return api.ForTenant(o.Given.Tenant), nil
+}
+
 func (o *queriesOptions) run(ctx context.Context) error {
 	if err := checkLimit(o.limit); err != nil {
 		return err
 	}
-	api, err := o.API(ctx)
+	api, err := o.queriesAPI(ctx)
 	if err != nil {
 		return err
 	}
 	defer api.Close()
+	if o.Given.Tenant != "" {
+		defer o.Out.Notes("only the queries of " + o.Given.Tenant + " are listed; leave out --tenant to see all")
+	}
 	if o.recent {
 		return o.listRecent(ctx, api)
 	}
@@ -125,7 +138,7 @@ func (o *cancelOptions) run(c *cobra.Command, ids []string) error {
 	if err := o.CheckWritable(action); err != nil {
 		return err
 	}
-	api, err := o.API(c.Context())
+	api, err := o.queriesAPI(c.Context())
 	if err != nil {
 		return err
 	}

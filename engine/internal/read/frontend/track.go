@@ -35,10 +35,9 @@ func (s *session) track(req *query.Request, w timeRange) error {
 		return nil
 	}
 	text, form := textAndForm(req)
-	form = querytrack.Cut(form)
 	s.logMessage = logMessageOf(req)
 	s.f.tracker.Start(s.query, querytrack.Description{Tenant: strings.Join(s.tenants, "|"), Kind: s.op,
-		Caller: s.client.caller(), Text: text, Form: form, Start: w.start, End: w.end})
+		Caller: s.client.caller(), Text: text, Form: querytrack.Cut(form), Start: w.start, End: w.end})
 	if s.client.header == nil { // pins and deletions must work for a blocked tenant too
 		return nil
 	}
