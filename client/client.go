@@ -40,7 +40,8 @@ func New(cfg Config) (*Client, error) {
 	c := &Client{cfg: cfg, net: n}
 	c.leases = &leases.Finder{Net: n, URL: cfg.LeaseStore}
 	c.prober = &probe.Prober{Net: n, Leases: c.leases, Product: cfg.Product,
-		HTTPPort: cfg.HTTPPort, HTTPPorts: cfg.HTTPPorts, AwaitRefusals: cfg.AwaitRefusals, Patient: cfg.Patient}
+		HTTPPort: cfg.HTTPPort, HTTPPorts: cfg.HTTPPorts, AwaitRefusals: cfg.AwaitRefusals, Patient: cfg.Patient,
+		Flushed: cfg.AssumeFlushed}
 	c.watcher = &watch.Watcher{Poll: cfg.Poll, Advertise: cfg.Advertise}
 	c.connect()
 	c.cluster = &cluster.Reader{Net: n, Source: c.source, Prober: c.prober, Stated: model.Options{

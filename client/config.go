@@ -76,6 +76,9 @@ type Config struct {
 	HTTPPorts []int
 	// AssumeReady counts instances whose readiness cannot be read as ready if their gossip node responds.
 	AssumeReady bool
+	// AssumeFlushed are the addresses of ingesters that have left their ring so long ago that queries find their data in
+	// the bucket. It settles the departures of which the cluster does not show the time.
+	AssumeFlushed []string
 	// AwaitRefusals makes a first read wait a second if a limit has ever refused writes, so that its headline can tell
 	// whether one does now. tempod reports that without a wait.
 	AwaitRefusals bool

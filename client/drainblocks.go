@@ -56,7 +56,12 @@ func (j *drainJudge) judgeBlocks(ctx context.Context, req DrainRequest, s *Drain
 		s.BuiltAt = j.net.Now().UTC()
 		j.builtAt.Store(id, s.BuiltAt)
 	}
+	if stale, isStale := v.Probes().StaleIndex(); isStale && !req.Force {
+		s.block(DrainBlocks, stale.Text, "start a backend worker, so that queries find its blocks")
+		return
+	}
 	_, delay := v.Probes().QueryDelays()
+	delay = max(delay, v.Probes().IndexLag()) // while nothing renews the index, this grows as fast as time passes
 	if visible := s.BuiltAt.Add(delay); j.net.Now().Before(visible) && s.hasRunningOwners() && !req.Force {
 		s.seenAt = visible
 		s.block(DrainBlocks, "queriers may not have seen its last block yet (blocklist_poll)",

@@ -38,6 +38,10 @@ func startTempo(t *testing.T, settings string, names ...string) *tempoCluster {
 func (c *tempoCluster) serve(t *testing.T, name, settings string) {
 	c.servers[name] = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		page, ok := c.pages.Load(name + r.URL.Path)
+		if server, isServer := page.(http.Handler); isServer {
+			server.ServeHTTP(w, r)
+			return
+		}
 		switch handle, isHandler := page.(func(*http.Request)); {
 		case isHandler:
 			handle(r)

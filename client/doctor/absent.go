@@ -19,7 +19,7 @@ func replicasAbsent(p *diagnosis, r Rule) {
 	needed = slices.DeleteFunc(needed, func(a ringapi.Absence) bool { return a.State == ringapi.HolderUploaded })
 	if len(needed) > 0 {
 		f.Action = "Start them with their disks. If the disks are gone for good, forget them, which gives up the spans."
-		f.Fix = model.Command("forget", ringapi.AbsentNames(needed), "--everywhere")
+		f.Fix = model.Command("forget", ringapi.AbsentNames(needed), "--everywhere", "--force")
 	}
 	if len(needed) > 0 &&
 		!slices.ContainsFunc(needed, func(a ringapi.Absence) bool { return a.Ring != ringapi.HeldByKafka }) {

@@ -195,6 +195,9 @@ var cases = map[string]struct {
 			p.Traffic = &ringapi.Traffic{Writes: ringapi.Outcomes{Total: 9, Failed: 3}}
 		})
 	}},
+	"index-stale": {"", func(c *cluster) {
+		c.report("tempo", func(p *model.Process) { p.IndexAge = time.Hour })
+	}},
 	"spans-lost": {"ingester-0", func(c *cluster) {
 		c.report("tempod", func(*model.Process) {})
 		c.options.Probes.Processes[0].Report = &ringapi.Node{LostSpans: "a damaged log has lost spans"}
@@ -546,7 +549,8 @@ func TestEveryRuleIsTested(t *testing.T) {
 	for _, r := range doctor.Rules() {
 		_, tested := cases[r.ID]
 		tested = tested || strings.Contains(causeScripts(t)+string(loadScript), " "+r.ID)
-		tested = tested || r.ID == "overrides-differ" // see TestChangesOfThePlacement
+		tested = tested || r.ID == "overrides-differ"        // see TestChangesOfThePlacement
+		tested = tested || r.ID == "kafka-partition-missing" // see TestTopicLacksAPartition
 		tested = tested || strings.Contains(fmt.Sprint(endCases), " "+r.ID)
 		_, kafka := kafkaCases[r.ID]
 		if !tested && !kafka && !strings.HasSuffix(r.ID, "-change") && r.ID != "islands" && r.ID != "views-differ" && r.ID != "unreached-member" {

@@ -144,6 +144,8 @@ func kafkaRules() []Rule {
 	return []Rule{
 		{ID: "kafka-no-leader", Severity: model.Critical, Title: "A partition of the Kafka topic has no leader",
 			views: kafkaUnavailable},
+		{ID: "kafka-partition-missing", Severity: model.Critical, Title: "The Kafka topic lacks an ACTIVE partition",
+			partitions: kafkaPartitionMissing},
 		{ID: "kafka-unread", Severity: model.Critical, Title: "Nothing reads a partition of the Kafka topic",
 			views: kafkaUnread},
 		{ID: "kafka-stuck", Severity: model.Critical, Title: "A consumer of the Kafka topic makes no progress",

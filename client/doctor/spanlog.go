@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/cluster/product"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
@@ -74,6 +75,22 @@ func kafkaUnavailable(p *diagnosis, r Rule) {
 	for _, id := range p.options.SpanLog.Unavailable {
 		p.add(r, nil, Finding{Ring: "kafka", Subject: strconv.Itoa(int(id)), Cause: fmt.Sprintf("partition %d of topic %s has no leader", id, p.options.SpanLog.Topic)})
 	}
+}
+
+// kafkaPartitionMissing compares Tempo's partition ring with its topic. tempod checks its topic by itself.
+func kafkaPartitionMissing(p *diagnosis, r Rule, v *model.Snapshot, of *model.PartitionRing) {
+	l, described := p.options.SpanLog, product.Named(v.Probes().Product()) // the keys alone also fit tempod
+	writesToKafka := described.Partitions(of.Key).BlockBuilders && !described.Native && v.Probes().Product() != ""
+	if l == nil || l.FromMetrics || !writesToKafka {
+		return
+	}
+	eachPartition(p, r, v, of, func(x *model.Partition) (cause, fix string) {
+		isThis := func(in ringapi.LogPartition) bool { return in.ID == x.ID }
+		if x.State != "ACTIVE" || slices.ContainsFunc(l.Partitions, isThis) || slices.Contains(l.Unavailable, x.ID) {
+			return "", ""
+		}
+		return fmt.Sprintf("topic %s has no partition %d, so the writes to it fail", l.Topic, x.ID), ""
+	})
 }
 
 func kafkaUnread(p *diagnosis, r Rule) {

@@ -1,6 +1,7 @@
 package doctor_test
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 
@@ -31,6 +32,26 @@ func TestConsumerOfOneZoneIsNotCritical(t *testing.T) {
 		i := slices.IndexFunc(found, func(f doctor.Finding) bool { return f.Rule == "kafka-unread" })
 		if i < 0 || found[i].Severity != c.want {
 			t.Errorf("%s: got %v, want kafka-unread as %s", c.name, found, c.want)
+		}
+	}
+}
+
+func TestTopicLacksAPartition(t *testing.T) {
+	c := healthy(t)
+	c.report("tempo", func(*model.Process) {})
+	views := []*model.Snapshot{c.snapshot("10.0.0.1:7946")}
+	for want, log := range map[string]*ringapi.SpanLog{
+		"[1]": {Partitions: []ringapi.LogPartition{{ID: 0}}},
+		"[]":  {FromMetrics: true}, // the brokers were not read
+	} {
+		var missing []string
+		for _, f := range doctor.Diagnose(views, doctor.Options{SpanLog: log}) {
+			if f.Rule == "kafka-partition-missing" {
+				missing = append(missing, f.Subject)
+			}
+		}
+		if got := fmt.Sprint(missing); got != want {
+			t.Errorf("got the missing partitions %s, want %s", got, want)
 		}
 	}
 }

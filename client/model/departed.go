@@ -10,6 +10,7 @@ import (
 
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/support/humanize"
+	"github.com/ringctl/ringctl/internal/support/shell"
 )
 
 // defaultTombstoneLife is the default of memberlist.left_ingesters_timeout.
@@ -75,10 +76,10 @@ func (s *Snapshot) absent(r *Ring) []absence {
 		known[r.Instances[i].ID] = true
 	}
 	recent := sync.OnceValue(func() time.Duration { return s.RecentData(r) }) // it reads all processes
-	for _, t := range slices.Concat(r.Tombstones, s.Probes().Departures[r.Key].Left) {
+	for _, t := range slices.Concat(r.Tombstones, s.Probes().Departures[r.Key].Left, s.Probes().Vanished[r.Key]) {
 		uploaded := s.Guard() != nil && s.Guard().Departed[t.ID].After(t.At)
 		if lastWrite := cmp.Or(t.ReadOnlySince, t.At); !known[t.ID] && !uploaded && s.At.Sub(lastWrite) <= recent() {
-			out = append(out, absence{t.ID, t.Zone, "left " + FormatAge(s.At.Sub(t.At)) + " ago"})
+			out = append(out, absence{t.ID, t.Zone, s.describeDeparture(t)})
 		}
 		known[t.ID] = true
 	}
@@ -89,6 +90,30 @@ func (s *Snapshot) absent(r *Ring) []absence {
 	}
 	slices.SortFunc(out, func(a, b absence) int { return strings.Compare(a.id, b.id) })
 	return out
+}
+
+// leftAtUnknownTime is the evidence for an ingester of which only distributors remember the address.
+const leftAtUnknownTime = "left at an unknown time"
+
+func (s *Snapshot) describeDeparture(t Tombstone) string {
+	if t.ID == t.Addr {
+		return leftAtUnknownTime
+	}
+	return "left " + FormatAge(s.At.Sub(t.At)) + " ago"
+}
+
+// flushedHint names the flag that settles the departures without a time; "" if there are none.
+func flushedHint(all []absence) string {
+	var addrs []string
+	for _, a := range all {
+		if a.evidence == leftAtUnknownTime {
+			addrs = append(addrs, a.id)
+		}
+	}
+	if len(addrs) == 0 {
+		return ""
+	}
+	return "; if that time has passed, add --assume-flushed " + shell.Quote(strings.Join(addrs, ","))
 }
 
 // unregistered returns the running ingesters that are not ready. An ingester replays its WAL before it joins the ring.

@@ -267,6 +267,9 @@ func (h *Headline) addCluster(s *Snapshot) {
 	if slices.ContainsFunc(s.Reasons, func(r Reason) bool { return r.Code == ReasonSpansLost || r.Code == ReasonAbsent }) {
 		h.set(product.Queries, Failing)
 	}
+	if _, isStale := s.Probes().StaleIndex(); isStale {
+		h.set(product.Queries, Failing)
+	}
 	if s.MissingRings() != "" {
 		h.affect(all, Unknown)
 	}

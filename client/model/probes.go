@@ -44,6 +44,8 @@ type Process struct {
 	Arrivals *ringapi.Arrivals
 	// Progress describes its background work. Work that is not listed is unknown, or is done elsewhere.
 	Progress []ringapi.Progress
+	// IndexAge is the age of the oldest tenant index that its query-frontend has polled; zero if that is unknown.
+	IndexAge time.Duration
 }
 
 // Runs reports whether the process has one of the roles, alone or as a part of a target that has several.
@@ -121,6 +123,9 @@ type Probes struct {
 	OtherPrefixes []string
 	// Departures are the instances that have left rings in etcd, by key. Other stores keep no earlier values.
 	Departures map[string]Departures
+	// Vanished are the ingesters to which distributors have written, and which are no longer in their ring, by its key.
+	// One that no reading has seen in the ring has its address as its ID, and the time at which it was first missed.
+	Vanished map[string][]Tombstone
 	// Overrides are the limits of tenants. They are not read from tempod, which reports its shards by itself.
 	Overrides *Overrides
 	// Leases are sorted by expiry. LeaseStore names where they are kept; "" if the cluster has no such place.

@@ -38,6 +38,8 @@ const (
 	ReasonQueriesFail ReasonCode = "queries-failing"
 	// ReasonSpansLost means that queries about some time fail, because a process has lost spans of that time.
 	ReasonSpansLost ReasonCode = "spans-lost"
+	// ReasonIndexStale means that Tempo's queries miss new blocks, because nothing renews the index of a tenant.
+	ReasonIndexStale ReasonCode = "index-stale"
 	// ReasonAbsent means that queries about some time fail, because they need replicas that have left their ring.
 	ReasonAbsent ReasonCode = "replicas-absent"
 )

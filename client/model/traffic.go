@@ -157,5 +157,8 @@ func (p *Probes) queryProblems() (out []Reason) {
 			out = append(out, reason)
 		}
 	}
+	if reason, isStale := p.StaleIndex(); isStale {
+		out = append(out, reason)
+	}
 	return out
 }

@@ -50,6 +50,8 @@ type Prober struct {
 	Product   string
 	HTTPPort  int
 	HTTPPorts []int
+	// Flushed are the addresses of departed ingesters whose data, as the user has stated, queries find in the bucket.
+	Flushed []string
 	// AwaitRefusals takes a second reading of counters if a limit has ever refused writes.
 	AwaitRefusals bool
 	// Patient gives probes for display the time of those for a decision.
@@ -70,6 +72,8 @@ type Findings struct {
 	samples map[string]sample
 	// work is the same for the processes that upload or merge blocks.
 	work map[string]workSample
+	// addresses are those to which distributors have written, by the key of the ring. The next round continues them.
+	addresses map[string]addressBook
 	// overridesAt is when Overrides was read.
 	at, overridesAt time.Time
 }
@@ -123,6 +127,7 @@ func (pr *Prober) probe(ctx context.Context, views []*model.Snapshot, failed map
 	r.readOverrides(ctx)
 	r.readLeases(ctx)
 	r.readDepartures(ctx)
+	r.findVanished(ctx)
 	found := r.Findings // a copy, which does not retain the views
 	pr.keep(&found)
 	return &found

@@ -42,6 +42,10 @@ type sample struct {
 
 	refused, faulted count // see [product.Counters]
 	intervals        []interval
+
+	indexAge time.Duration
+	// writtenTo are the addresses of all ingesters to which the process has written, by the name of their ring.
+	writtenTo map[string][]string
 }
 
 // count has the value of counters. failed is by the labels that tell failures from other requests.
@@ -80,6 +84,7 @@ func (r *round) readTraffic(ctx context.Context) {
 	r.samples = map[string]sample{}
 	for i, p := range sampled {
 		p.Queries, r.samples[p.URL] = samples[i].queried, samples[i]
+		p.IndexAge = samples[i].indexAge
 		if p.Runs("distributor") {
 			p.Traffic, p.Admission = samples[i].traffic, samples[i].admission
 			p.Arrivals, _ = samples[i].arrivals()
@@ -174,7 +179,20 @@ func sampleOf(m transport.Metrics, p *model.Process, at time.Time) sample {
 	}
 	return sample{at: at, writes: counts(m, traffic.Writes), calls: counts(m, traffic.Calls),
 		queries: counts(m, traffic.Queries), tenants: countTenants(m, p),
-		refused: writesWith(traffic.Writes.Refused), faulted: writesWith(traffic.Writes.Faulted)}
+		refused: writesWith(traffic.Writes.Refused), faulted: writesWith(traffic.Writes.Faulted),
+		indexAge: indexAge(m, p), writtenTo: writtenTo(m, p)}
+}
+
+// indexAge returns the age of the oldest tenant index that a process has polled; zero if it shows none.
+func indexAge(m transport.Metrics, p *model.Process) (oldest time.Duration) {
+	index := product.Named(p.Product).Index
+	if index == nil {
+		return 0
+	}
+	for _, s := range m.Series(index.Age) {
+		oldest = max(oldest, time.Duration(s.Value*float64(time.Second)))
+	}
+	return oldest
 }
 
 func (s *sample) anyRefused() bool {

@@ -4,6 +4,12 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"io"
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
 
 	dto "github.com/prometheus/client_model/go"
 	"github.com/prometheus/common/expfmt"
@@ -68,4 +74,43 @@ func (m Metrics) Sum(name string) (total float64) {
 		total += s.Value
 	}
 	return total
+}
+
+// CounterStarts returns when each series of a counter was created, by the value of a label. Only the protobuf format
+// has these times, so the result is empty for a process that does not offer it, or that cannot be read.
+func (n *Network) CounterStarts(ctx context.Context, base, name, label string) map[string]time.Time {
+	format := expfmt.NewFormat(expfmt.TypeProtoDelim)
+	resp, err := n.Do(ctx, http.MethodGet, base+"/metrics", http.Header{"Accept": {string(format)}})
+	if err != nil {
+		return nil
+	}
+	defer resp.Body.Close()
+	decoder := expfmt.NewDecoder(io.LimitReader(resp.Body, maxPage), expfmt.ResponseFormat(resp.Header))
+	var family dto.MetricFamily
+	for family.GetName() != name {
+		if decoder.Decode(&family) != nil {
+			return nil
+		}
+	}
+	starts := map[string]time.Time{}
+	for _, metric := range family.GetMetric() {
+		created := metric.GetCounter().GetCreatedTimestamp()
+		for _, l := range metric.GetLabel() {
+			if l.GetName() == label && created != nil {
+				starts[l.GetValue()] = created.AsTime()
+			}
+		}
+	}
+	return starts
+}
+
+// Release returns the version in the build information of a process; "" if it shows none.
+func (m Metrics) Release() string {
+	for _, name := range slices.Sorted(maps.Keys(m.families)) {
+		isOfProgram := strings.HasSuffix(name, "_build_info") && name != "go_build_info"
+		if series := m.Series(name); isOfProgram && len(series) > 0 {
+			return OneLine(series[0].Labels["version"])
+		}
+	}
+	return ""
 }

@@ -48,7 +48,7 @@ A flag overrides its environment variable, such as RINGCTL_SEEDS, and the variab
 the processes. If it cannot reach their HTTP ports, it refuses what might be unsafe and names the flag to add:
 
   ringctl --product tempo --rf 3 --heartbeat-timeout 5m --assume-ready can-stop ingester-0`,
-		flags: "product rf zone-aware extend-writes heartbeat-timeout assume-ready",
+		flags: "product rf zone-aware extend-writes heartbeat-timeout assume-ready assume-flushed",
 	}, {
 		name: "output", short: "Print JSON, YAML or CSV for scripts",
 		text: `Data goes to stdout and messages go to stderr, so a script can read one without the other:

@@ -77,13 +77,14 @@ type Context struct {
 	HeartbeatTimeout Duration        `yaml:"heartbeatTimeout,omitempty" json:"heartbeatTimeout,omitempty"`
 	Rings            map[string]Ring `yaml:"rings,omitempty" json:"rings,omitempty"`
 	// ReplicationFactor and ZoneAware apply to the rings that have no value in Rings.
-	ReplicationFactor int    `yaml:"replicationFactor,omitempty" json:"replicationFactor,omitempty"`
-	ZoneAware         *bool  `yaml:"zoneAware,omitempty" json:"zoneAware,omitempty"`
-	ExtendWrites      *bool  `yaml:"extendWrites,omitempty" json:"extendWrites,omitempty"`
-	HTTPPorts         []int  `yaml:"httpPorts,omitempty" json:"httpPorts,omitempty"`
-	AssumeReady       bool   `yaml:"assumeReady,omitempty" json:"assumeReady,omitempty"`
-	LeaseStore        string `yaml:"leaseStore,omitempty" json:"leaseStore,omitempty"`
-	KafkaConfig       string `yaml:"kafkaConfig,omitempty" json:"kafkaConfig,omitempty"`
+	ReplicationFactor int      `yaml:"replicationFactor,omitempty" json:"replicationFactor,omitempty"`
+	ZoneAware         *bool    `yaml:"zoneAware,omitempty" json:"zoneAware,omitempty"`
+	ExtendWrites      *bool    `yaml:"extendWrites,omitempty" json:"extendWrites,omitempty"`
+	HTTPPorts         []int    `yaml:"httpPorts,omitempty" json:"httpPorts,omitempty"`
+	AssumeReady       bool     `yaml:"assumeReady,omitempty" json:"assumeReady,omitempty"`
+	AssumeFlushed     []string `yaml:"assumeFlushed,omitempty" json:"assumeFlushed,omitempty"`
+	LeaseStore        string   `yaml:"leaseStore,omitempty" json:"leaseStore,omitempty"`
+	KafkaConfig       string   `yaml:"kafkaConfig,omitempty" json:"kafkaConfig,omitempty"`
 	// Traces is used by ringctl traces and the dashboard.
 	Traces Traces `yaml:"traces,omitempty" json:"traces,omitzero"`
 	// ReadOnly refuses every change through this context.

@@ -43,6 +43,8 @@ type Product struct {
 	Load         Load
 	// Signs show whether uploads, merges and the retention advance. Native processes report that themselves.
 	Signs []Sign
+	// Index is set if its queries find blocks through an index that another component renews.
+	Index *Index
 
 	// Native processes describe themselves, and take part in ringctl's jobs.
 	Native bool
@@ -126,6 +128,19 @@ type Ring struct {
 	Source string
 }
 
+// Index describes the list of a tenant's blocks that query-frontends and queriers poll in place of the bucket.
+type Index struct {
+	// Age is the gauge with its age in seconds at the last poll, and Poll the time between two polls.
+	Age  string
+	Poll Wait
+	// Stale is the age from which nothing is taken to renew it.
+	Stale Wait
+	// Fallback is the setting with the age from which a process lists the bucket instead; zero is never.
+	Fallback string
+	// Source cites the files of the product.
+	Source string
+}
+
 // Storage describes what happens to the recent data of an instance when it stops.
 type Storage struct {
 	// Folder is the setting with the folder that has the data.
@@ -171,6 +186,9 @@ type Ingesters struct {
 	// RecentData is the time in which only ingesters have new data. It is zero if they copy it from each other, so that
 	// an instance takes nothing along when it leaves.
 	RecentData Wait
+	// WrittenTo is a counter of distributors that has a series for each ingester to which they have ever written, with
+	// its address in the label "ingester". It is "" if the product has none that shows departures.
+	WrittenTo string
 	// ReadOnly and Writable are the requests that stop and resume the writes of one instance. Each is a method and
 	// a path, or "".
 	ReadOnly, Writable string

@@ -103,6 +103,9 @@ func Settings() []string {
 			paths = append(paths, p.Rings[i].settings()...)
 		}
 		paths = append(paths, p.Load.settings()...)
+		if p.Index != nil {
+			paths = append(paths, p.Index.Fallback)
+		}
 		for i := range p.Signs {
 			paths = append(paths, p.Signs[i].After.settings()...)
 		}

@@ -21,6 +21,15 @@ var tempo = Product{
 	Targets:      map[string][]string{"all": {Everything}, "scalable-single-binary": {Everything}},
 	BareRings:    []string{"ingester", "compactor"},
 	StillServing: stillServing,
+	Index: &Index{
+		Age:  "tempodb_blocklist_tenant_index_age_seconds",
+		Poll: Wait{Plus: []Term{{Path: tempoPoll.Path, Default: 5 * time.Minute}}},
+		// A working index is at most one poll old, plus the time that its builder needs to list the bucket.
+		Stale: Wait{Longest: []Term{
+			{Path: tempoPoll.Path, Times: 3, Default: 5 * time.Minute}, {Default: 20 * time.Second},
+		}},
+		Fallback: "storage.trace.blocklist_poll_stale_tenant_index", Source: "tempodb/blocklist/poller.go",
+	},
 	Traffic: Traffic{
 		Writes: Counters{
 			All:       Series{Metric: "tempo_distributor_spans_received_total"},
@@ -44,6 +53,7 @@ var tempo = Product{
 			Ingesters: &Ingesters{
 				Strategies: []ring.Strategy{ring.Quorum, ring.Unextended}, ExtendWrites: extendWrites, OneOfTwo: true,
 				StaysInactive: staysInactive("ingester.lifecycler"),
+				WrittenTo:     "tempo_distributor_ingester_appends_total",
 				RecentData: Wait{Plus: []Term{
 					{Path: "ingester.max_block_duration", Default: 30 * time.Minute},
 					{Path: tempoPoll.Path, Times: 2, Default: 5 * time.Minute},

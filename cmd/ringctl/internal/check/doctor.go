@@ -13,6 +13,7 @@ import (
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
 	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
+	"github.com/ringctl/ringctl/internal/cluster/product"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 	"github.com/ringctl/ringctl/internal/judge/load"
 	"github.com/ringctl/ringctl/internal/support/shell"
@@ -89,6 +90,10 @@ func (o *doctorOptions) run(ctx context.Context, windowGiven bool) error {
 		return err
 	}
 	h, summarizes := model.HeadlineOf(views...), len(o.rules) == 0 && !o.repair && o.Out.Format.ForPeople()
+	spanLog := o.readSpanLog(ctx, views[0])
+	if spanLog != nil && !product.Named(views[0].Probes().Product()).Native {
+		raiseHeadline(&h, doctor.Diagnose(views, doctor.Options{Unreachable: failed, SpanLog: spanLog}))
+	}
 	if summarizes { // before the wait for the load
 		if err := o.Out.Headline(&h); err != nil {
 			return err
@@ -98,7 +103,7 @@ func (o *doctorOptions) run(ctx context.Context, windowGiven bool) error {
 	if err != nil {
 		return err
 	}
-	found := doctor.Diagnose(views, doctor.Options{Unreachable: failed, SpanLog: o.readSpanLog(ctx, views[0]),
+	found := doctor.Diagnose(views, doctor.Options{Unreachable: failed, SpanLog: spanLog,
 		Ungrouped: len(o.rules) > 0 || o.repair, Load: measured})
 	if len(o.rules) > 0 {
 		found = slices.DeleteFunc(found, func(f doctor.Finding) bool { return !slices.Contains(o.rules, f.Rule) })
@@ -131,6 +136,16 @@ func (o *doctorOptions) run(ctx context.Context, windowGiven bool) error {
 		return &model.Error{Code: model.CodeNo, Err: fmt.Errorf("%s, the most severe is %s: %s", model.Plural(len(found), "finding"), found[0].Severity, found[0].Rule)}
 	}
 	return nil
+}
+
+// raiseHeadline makes a headline as severe as the first of some sorted findings, if that is CRITICAL. Tempo's processes
+// do not report how far they have read Kafka, and only the doctor asks the brokers, so it may know more than status.
+func raiseHeadline(h *model.Headline, found []doctor.Finding) {
+	if len(found) == 0 || found[0].Severity != model.Critical || h.Verdict == model.Critical {
+		return
+	}
+	h.Verdict = model.Critical
+	h.Text = found[0].Cause + "; otherwise " + h.Text
 }
 
 // readSpanLog returns the state of the Kafka topic, nil without the Kafka write path or if it cannot be read.

@@ -111,6 +111,10 @@ func (c *Connection) addFacts(cfg *client.Config) error {
 	if c.isSet["assume-ready"] {
 		cfg.AssumeReady = c.assumeReady
 	}
+	cfg.AssumeFlushed = c.Context.AssumeFlushed
+	if c.isSet["assume-flushed"] {
+		cfg.AssumeFlushed = c.assumeFlushed
+	}
 	cfg.ReplicationFactor = cmp.Or(c.replicationFactor, c.Context.ReplicationFactor)
 	for name, r := range c.Context.Rings {
 		p := model.Profile{ReplicationFactor: r.ReplicationFactor, ZoneAware: r.ZoneAware,

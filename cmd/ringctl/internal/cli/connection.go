@@ -41,6 +41,7 @@ type Connection struct {
 	from                        string
 	httpPorts                   []int
 	assumeReady                 bool
+	assumeFlushed               []string
 	leaseStore, kafkaConfig     string
 
 	Context settings.Context // in use; empty when there is none
@@ -89,6 +90,8 @@ func (c *Connection) AddFlags(f *pflag.FlagSet) {
 	f.IntSliceVar(&c.httpPorts, "http-port", nil,
 		"HTTP `ports` of the processes (default: the published ports, or the product's usual ones)")
 	f.BoolVar(&c.assumeReady, "assume-ready", false, "count an instance whose readiness cannot be read as ready if its gossip node responds")
+	f.StringSliceVar(&c.assumeFlushed, "assume-flushed", nil,
+		"`addresses` of Tempo ingesters that left so long ago that queries find their data in the bucket")
 	f.StringVar(&c.leaseStore, "lease-store", "",
 		"`URL` of the lease store: etcd://HOST:PORT or consul://HOST:PORT (default: the cluster's own)")
 	f.StringVar(&c.kafkaConfig, "kafka-config", "",

@@ -13,7 +13,7 @@ const (
 	// ReachFlags matter only to commands that connect to a cluster.
 	ReachFlags = "seeds http kube namespace kube-selector label timeout from http-port assume-ready lease-store " +
 		"kafka-config etcd consul kv-prefix tls tls-ca tls-cert tls-key tls-server-name " +
-		"tls-insecure-skip-verify tls-kube-secret tls-cluster-secret"
+		"tls-insecure-skip-verify tls-kube-secret tls-cluster-secret assume-flushed"
 	ClusterFlags = ReachFlags + " context product rf zone-aware extend-writes heartbeat-timeout"
 	FormatFlags  = "output no-headers"
 	FilterFlags  = "state zone match older-than sort"

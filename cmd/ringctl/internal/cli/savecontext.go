@@ -30,6 +30,7 @@ func (c *Connection) UpdateContext(cmd *cobra.Command, x *settings.Context) bool
 		"zone-aware":               func() { x.ZoneAware, _ = parseSwitch("zone-aware", c.zoneAware) }, // checked by the caller
 		"extend-writes":            func() { x.ExtendWrites, _ = parseSwitch("extend-writes", c.extendWrites) },
 		"http-port":                func() { x.HTTPPorts = c.httpPorts },
+		"assume-flushed":           func() { x.AssumeFlushed = c.assumeFlushed },
 		"assume-ready":             func() { x.AssumeReady = c.assumeReady },
 		"lease-store":              func() { x.LeaseStore = c.leaseStore },
 		"kafka-config":             func() { x.KafkaConfig = c.kafkaConfig },

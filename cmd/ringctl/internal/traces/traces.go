@@ -16,7 +16,7 @@ import (
 )
 
 // ringFlags are the flags of all commands that only concern rings.
-const ringFlags = "rf zone-aware extend-writes heartbeat-timeout assume-ready lease-store kafka-config"
+const ringFlags = "rf zone-aware extend-writes heartbeat-timeout assume-ready assume-flushed lease-store kafka-config"
 
 // NewCommand groups the commands that work on the traces of tempod or Tempo.
 func NewCommand(f *cli.Factory) *cobra.Command {

@@ -49,7 +49,7 @@ func Gaps(needed []Disk) (gaps []gap.Gap) {
 		switch {
 		case d.Ring == ringapi.HeldByKafka:
 			gaps = append(gaps, gap.New(gap.Unreadable, "lost spans %s, which Kafka has deleted before they were in a "+
-				"block; accept that with: ringctl forget %s", ringapi.HolderExtent(d.Holder), shell.Quote(d.Name)))
+				"block; accept that with: ringctl forget %s --force", ringapi.HolderExtent(d.Holder), shell.Quote(d.Name)))
 		case !d.InRing && d.Responds:
 			unseen = append(unseen, d)
 		case !d.InRing:
@@ -87,7 +87,7 @@ func wayOut(names []string) string {
 		names[i] = shell.Quote(names[i])
 	}
 	return "bring them back with their disks, or give the spans up with: ringctl forget --everywhere " +
-		strings.Join(names, " ")
+		strings.Join(names, " ") + " --force"
 }
 
 // Names lists the first names of some disks.
