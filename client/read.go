@@ -110,6 +110,18 @@ func (c *Client) SpanLog(ctx context.Context, s *model.Snapshot) (*ringapi.SpanL
 	return c.topic.Describe(ctx, s)
 }
 
+// ReleaseOf reads from the metrics of a process which release it runs; "" if they do not say.
+func (c *Client) ReleaseOf(ctx context.Context, p *model.Process) string {
+	if p.URL == "" {
+		return ""
+	}
+	all, _ := c.net.Metrics(ctx, []string{p.URL})
+	if len(all) == 0 {
+		return ""
+	}
+	return all[0].Release()
+}
+
 // StartOf reads from the metrics of a process when it has started; the zero time if they do not say.
 func (c *Client) StartOf(ctx context.Context, p *model.Process) time.Time {
 	if p.URL == "" {

@@ -20,13 +20,14 @@ import (
 	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
 	"github.com/ringctl/ringctl/internal/ops/kube"
+	"github.com/ringctl/ringctl/internal/ops/resolve"
 	"github.com/ringctl/ringctl/internal/ops/rollout"
 )
 
 // rolloutOptions are the flags of ringctl rollout.
 type rolloutOptions struct {
 	*cli.Factory
-	by, command       string
+	by, zone, command string
 	stableFor, max    time.Duration
 	lease             client.LeaseRequest
 	strict, fromStart bool
@@ -52,6 +53,8 @@ that upload is confirmed, and until queries find it. If an upload fails or canno
 exit code 5. Check the bucket, and repeat the command with --accept-unconfirmed and the name of that batch.
 A Tempo 2, Loki or Cortex ingester stays unready after such an upload, so the --run command must delete its pod.
 
+With --zone, ringctl restarts only the instances of that zone, so that a pipeline can have one stage for each zone.
+
 After Ctrl-C or a crash, repeat the command within an hour to continue where the rollout left off. After a
 failure, the command starts again with the first batch.
 
@@ -71,6 +74,7 @@ now.`,
 	}
 	flags := c.Flags()
 	flags.StringVar(&o.by, "by", "auto", "batch size: zone, member, or auto (a zone if the ring tolerates that)")
+	flags.StringVar(&o.zone, "zone", "", "restart only the instances in this `zone`")
 	flags.StringVar(&o.command, "run", "", "the shell `command` that restarts a batch")
 	flags.Var(cli.DurationValue(&o.stableFor, 30*time.Second), "stable-for",
 		"how long the ring must be stable before and after each step")
@@ -99,6 +103,18 @@ func (o *rolloutOptions) run(ctx context.Context, name string) error {
 	steps, err := rolloutBatches(s, ring, o.by)
 	if err != nil {
 		return err
+	}
+	work := o.command
+	if o.zone != "" {
+		zone, known := resolve.Zone(s, ring.Key, o.zone)
+		if !known {
+			return s.NotFound("zone", o.zone, resolve.ZoneNames(s, ring.Key))
+		}
+		steps = slices.DeleteFunc(steps, func(b rollout.Batch) bool {
+			first, _ := ring.Instance(b.Members[0]) // a batch never spans zones
+			return first.Zone != zone
+		})
+		work += "\x00" + zone
 	}
 	if len(steps) == 0 {
 		return &model.Error{Code: model.CodeNotFound, Op: "rollout " + name, Err: errors.New("the ring has no instances")}
@@ -132,7 +148,7 @@ func (o *rolloutOptions) run(ctx context.Context, name string) error {
 		return err
 	}
 	o.lease.Reason = cmp.Or(o.lease.Reason, "rollout of "+name)
-	r := rollout.Rollout{Client: cl, Key: fmt.Sprintf("%x", sha256.Sum256([]byte(o.command))), FromStart: o.fromStart,
+	r := rollout.Rollout{Client: cl, Key: fmt.Sprintf("%x", sha256.Sum256([]byte(work))), FromStart: o.fromStart,
 		Lease: o.lease, Strict: o.strict, Max: o.max, Restart: o.restart, Say: o.Out.Message, Accepted: o.accepted,
 		Store:  o.store(ctx, cl.Config(), ring.Key),
 		Judged: func(result *model.StopResult) { o.Out.Notes(document.FactLines(result.Facts)...) },

@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -13,6 +15,8 @@ import (
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
 	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/internal/ops/resolve"
+	"github.com/ringctl/ringctl/internal/support/clock"
+	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 // canStopOptions are the flags of ringctl can-stop.
@@ -22,6 +26,7 @@ type canStopOptions struct {
 	lease         client.LeaseRequest
 	hold, release bool
 	renew         bool
+	wait          time.Duration
 	view          *model.Snapshot // in which the names were found
 }
 
@@ -41,6 +46,8 @@ Some product settings let queries miss data during any stop. ringctl then allows
 says what to change. With --strict, it refuses such a stop. If the remaining instances would exceed a limit, ringctl
 only warns, even with --strict.
 
+With --wait, ringctl checks again until the stop is allowed. If that time passes first, it exits with 7.
+
 The result is valid at this moment only. With --hold, an allowed stop takes a lease: other callers count the
 instances as stopped until the lease expires or is released, so two pipelines cannot break a quorum together. If no
 lease can be taken, the exit code is 5.
@@ -50,6 +57,7 @@ lease then gets the new duration, and remains even if the stop is refused.`,
 		Example: "  ringctl can-stop ingester-0\n  ringctl can-stop --zone zone-a\n" +
 			"  ringctl can-stop --ring ingester --zone zone-a --max 5 -o json\n" +
 			"  ringctl can-stop ingester-0 --hold 10m --reason upgrade\n" +
+			"  ringctl can-stop --zone zone-a --wait 15m --hold 10m\n" +
 			"  ringctl can-stop ingester-0 --hold 10m --renew --holder job-17\n  ringctl can-stop ingester-0 --release",
 		ValidArgsFunction: f.CompleteMembers,
 		RunE: func(c *cobra.Command, args []string) error {
@@ -62,6 +70,7 @@ lease then gets the new duration, and remains even if the stop is refused.`,
 	c.Flags().IntVar(&o.Max, "max", 0, "stop at most this many instances together")
 	cli.AddStrictFlag(c, &o.Strict)
 	c.Flags().Var(cli.DurationValue(&o.lease.Duration, 0), "hold", "if the stop is allowed, hold a lease for this long")
+	c.Flags().Var(cli.DurationValue(&o.wait, 0), "wait", "if the stop is refused, keep checking for this long")
 	c.Flags().StringVar(&o.lease.Reason, "reason", "", "reason for the lease, which other callers see")
 	c.Flags().BoolVar(&o.release, "release", false,
 		"release the holder's leases on the instances, instead of checking a stop")
@@ -73,7 +82,7 @@ lease then gets the new duration, and remains even if the stop is refused.`,
 		cli.Requires("reason renew", "hold"),
 		cli.Requires("holder", "hold release"),
 		cli.UnusedWith("hold max", "release"),
-		cli.UnusedWith("strict", "release"),
+		cli.UnusedWith("strict wait", "release"),
 		cli.Unused("kafka-config"))
 }
 
@@ -90,7 +99,7 @@ func (o *canStopOptions) run(ctx context.Context, args []string) error {
 	if o.release {
 		return o.releaseLeases(ctx)
 	}
-	result, err := o.decide(ctx)
+	result, err := o.awaitYes(ctx)
 	if err != nil {
 		return err
 	}
@@ -108,11 +117,49 @@ func (o *canStopOptions) run(ctx context.Context, args []string) error {
 	if result.Held != nil {
 		o.Out.Notes("took a " + document.LeaseLine(*result.Held))
 	}
-	if !result.OK {
-		return &model.Error{Code: model.CodeNo, Err: errors.New(document.StopSummary(result)),
-			Hint: cmp.Or(uploadHint(result), o.renewHint(result))}
+	if result.OK {
+		return nil
 	}
-	return nil
+	refusal := &model.Error{Code: model.CodeNo, Err: errors.New(document.StopSummary(result)),
+		Hint: cmp.Or(uploadHint(result), o.renewHint(result))}
+	if o.wait > 0 {
+		refusal.Code = model.CodeTimeout
+		refusal.Err = fmt.Errorf("timed out after %s: %w", humanize.Duration(o.wait), refusal.Err)
+	}
+	return refusal
+}
+
+// stopPollInterval is the pause between two checks of --wait.
+const stopPollInterval = 5 * time.Second
+
+// awaitYes checks the request until it is allowed or --wait has passed, and returns the last result. All checks use
+// one client, which remembers since when it has missed an ingester.
+func (o *canStopOptions) awaitYes(ctx context.Context) (*model.StopResult, error) {
+	connect := o.Cluster.Client
+	if o.hold {
+		connect = o.leaseClient
+	}
+	cl, err := connect(ctx)
+	if err != nil {
+		return nil, err
+	}
+	deadline := time.Now().Add(o.wait)
+	var shown model.ReasonCode
+	for {
+		result, err := o.decide(ctx, cl)
+		isRefused := err == nil && !result.OK
+		left := time.Until(deadline)
+		if left <= 0 || (!isRefused && model.CodeOf(err) != model.CodeNoView) {
+			return result, err
+		}
+		if isRefused && result.Reasons[0].Code != shown { // its text has ages, which change with each check
+			shown = result.Reasons[0].Code
+			o.Out.Message("waiting: %s", result.Reasons[0])
+		}
+		if err := clock.Sleep(ctx, min(left, stopPollInterval)); err != nil {
+			return nil, err
+		}
+	}
 }
 
 // renewHint names --renew to a holder whose own lease is on the same instances.
@@ -193,21 +240,13 @@ func (o *canStopOptions) withZones(names cli.Namer, words []string) ([]string, e
 }
 
 // decide checks the request, and takes a lease with --hold.
-func (o *canStopOptions) decide(ctx context.Context) (*model.StopResult, error) {
+func (o *canStopOptions) decide(ctx context.Context, cl *client.Client) (*model.StopResult, error) {
 	if !o.hold {
-		cl, err := o.Cluster.Client(ctx)
-		if err != nil {
-			return nil, err
-		}
 		result, unreachable, err := cl.CanStop(ctx, o.StopRequest)
 		if unreachable != nil {
 			o.Cluster.ReportUnreachable(unreachable)
 		}
 		return result, err
-	}
-	cl, err := o.leaseClient(ctx)
-	if err != nil {
-		return nil, err
 	}
 	if o.renew {
 		return cl.RenewStop(ctx, o.StopRequest, o.lease)

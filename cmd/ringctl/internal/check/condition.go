@@ -31,6 +31,10 @@ func (o *waitOptions) parseCondition(ctx context.Context, s string) (Condition, 
 		return Converged, nil
 	case name == "joined" && arg != "":
 		return o.forInstances(arg, Joined, false), nil
+	case name == "restarted" && arg != "":
+		return o.restarted(ctx, arg)
+	case name == "release" && arg != "":
+		return o.runsRelease(ctx, arg), nil
 	case name == "gone" && arg != "":
 		return o.forInstances(arg, gone, true), nil
 	case name == "members":
@@ -54,7 +58,8 @@ func (o *waitOptions) parseCondition(ctx context.Context, s string) (Condition, 
 		return o.forPartition(id, arg), nil
 	}
 	return nil, cli.UsageError("unknown condition %q: "+
-		"use healthy, converged, joined=MEMBER, gone=MEMBER, members=N or partition/ID=STATE", s)
+		"use healthy, converged, joined=MEMBER, restarted=MEMBER, release=VERSION, gone=MEMBER, members=N "+
+		"or partition/ID=STATE", s)
 }
 
 // inRing is InEveryView with the exact name of --ring. A ring that does not exist may still appear.
@@ -69,7 +74,7 @@ func (o *waitOptions) inRing(holds func(s *model.Snapshot, ring string) (bool, s
 }
 
 // forInstances returns the condition that holds for each instance in a list of names. A name keeps the instances that
-// it has stood for first, because the address of one that has left may pass to another. mustExist warns about a name
+// it has stood for first, because the address of one that has left may pass to another. mustExist objects to a name
 // that stands for nothing, for a condition that a typo would meet.
 func (o *waitOptions) forInstances(list string, holds func(s *model.Snapshot, ring, id string) (bool, string),
 	mustExist bool) Condition {
@@ -89,7 +94,7 @@ func (o *waitOptions) forInstances(list string, holds func(s *model.Snapshot, ri
 				continue
 			}
 			if ids = append(ids, name); mustExist {
-				names.WarnUnknown("instance", name, resolve.IDs(views[0], ring))
+				o.objectTo(views, ring, name)
 			}
 		}
 		return o.inRing(func(s *model.Snapshot, ring string) (bool, string) {
@@ -101,6 +106,25 @@ func (o *waitOptions) forInstances(list string, holds func(s *model.Snapshot, ri
 			return true, ""
 		})(views)
 	}
+}
+
+// objectTo ends the wait for a name that no ring has, not even as a tombstone. Only gossip keeps tombstones, so in other
+// stores the name may be that of an instance that has just gone, and causes only a warning.
+func (o *waitOptions) objectTo(views []*model.Snapshot, ring, name string) {
+	if o.ignoreNotFound {
+		return
+	}
+	known := resolve.IDs(views[0], ring)
+	mayHaveExisted := func(v *model.Snapshot) bool {
+		isGossip := v.Mode == model.Observe && len(v.Probes().Stores) == 0 && v.MissingRings() == ""
+		return !isGossip || slices.ContainsFunc(v.Rings, func(r model.Ring) bool { return resolve.HasEntry(&r, name) })
+	}
+	if slices.ContainsFunc(views, mayHaveExisted) {
+		o.NamesIn(views[0]).WarnUnknown("instance", name, known)
+		return
+	}
+	hint := model.HintOf(model.NotFound("instance", name, known)) + "; if it left long ago, add --ignore-not-found"
+	o.mistake = model.Fail(model.CodeNotFound, "instance "+name, hint, "no ring has an entry or a tombstone of it")
 }
 
 // forPartition returns the condition that a partition has a state. It warns if one that was never seen is gone.

@@ -19,11 +19,15 @@ import (
 // waitOptions are the flags of ringctl wait.
 type waitOptions struct {
 	*cli.Factory
-	conditions    []string
-	ring, allow   string
-	stableFor     time.Duration
-	max, interval time.Duration
-	reachedOnly   bool
+	conditions     []string
+	ring, allow    string
+	stableFor      time.Duration
+	max, interval  time.Duration
+	reachedOnly    bool
+	since          string
+	ignoreNotFound bool
+	// mistake is a name in a condition that the cluster does not know. It ends the wait.
+	mistake error
 }
 
 func newWaitCommand(f *cli.Factory) *cobra.Command {
@@ -39,7 +43,11 @@ Conditions (all of several --for must hold):
                          with tempod, the spans of forgotten ingesters have also been copied
   converged              all nodes see the same rings, and all can be reached
   joined=MEMBER          the instance is ACTIVE, healthy and ready in --ring, or in any ring
-  gone=MEMBER            the instance is not in --ring, or in no ring
+  restarted=MEMBER       the instance has joined, and its process has started after --since
+  release=VERSION        the instances that joined= and restarted= name run this release; without these
+                         conditions, all instances of --ring or of all rings do
+  gone=MEMBER            the instance is not in --ring, or in no ring; a name that has neither an entry nor a
+                         tombstone is an error, unless you add --ignore-not-found
   members=N              --ring has at least N healthy and ready instances
   partition/ID=STATE     the partition is PENDING, ACTIVE, INACTIVE or gone
   partition/ID=STEP      the scale-down of the partition has reached a step, or the partition is gone:
@@ -56,6 +64,9 @@ Conditions (all of several --for must hold):
 	flags.StringVar(&o.allow, "allow", "ok", "the worst verdict that counts as healthy: ok or warning")
 	flags.Var(cli.DurationValue(&o.stableFor, 0), "stable-for", "how long the conditions must hold")
 	flags.Var(cli.DurationValue(&o.max, 5*time.Minute), "max", "give up after this time")
+	flags.StringVar(&o.since, "since", "",
+		"the `time` after which a restart counts, such as 10m or a timestamp (default: now)")
+	flags.BoolVar(&o.ignoreNotFound, "ignore-not-found", false, "count an instance that the cluster does not know as gone")
 	flags.BoolVar(&o.reachedOnly, "reached-only", false,
 		"ignore nodes that cannot be reached, for example through a tunnel; implies --assume-ready")
 	flags.Var(cli.DurationValue(&o.interval, 5*time.Second), "interval", "poll interval")
@@ -70,10 +81,17 @@ func (o *waitOptions) run(ctx context.Context) error {
 	if !strings.EqualFold(o.allow, "ok") && !slices.Contains(o.conditions, "healthy") {
 		return cli.UsageError("--allow requires --for=healthy")
 	}
+	if o.since != "" && len(o.argumentsOf("restarted")) == 0 {
+		return cli.UsageError("--since requires --for=restarted=MEMBER")
+	}
+	if o.ignoreNotFound && len(o.argumentsOf("gone")) == 0 {
+		return cli.UsageError("--ignore-not-found requires --for=gone=MEMBER")
+	}
 	if o.stableFor >= o.max {
 		return cli.UsageError("--stable-for %s must be shorter than --max %s", o.stableFor, o.max)
 	}
-	w := Waiter{Out: o.Out, StableFor: o.stableFor, Max: o.max, Interval: o.interval, reachedOnly: o.reachedOnly}
+	w := Waiter{Out: o.Out, StableFor: o.stableFor, Max: o.max, Interval: o.interval, reachedOnly: o.reachedOnly,
+		mistake: func() error { return o.mistake }}
 	if o.ring != "" && !slices.ContainsFunc(o.conditions, func(s string) bool { return s != "converged" }) {
 		return cli.UsageError("--ring has no effect with --for=converged, which compares all rings")
 	}
@@ -110,6 +128,8 @@ type Waiter struct {
 	Max         time.Duration
 	Interval    time.Duration
 	reachedOnly bool // ignore members that cannot be reached
+	// mistake returns the error that a condition has found in its own arguments, if any. It may be nil.
+	mistake func() error
 
 	since   time.Time // start of the current period in which the conditions hold; zero if they do not
 	missing string    // what the latest poll missed
@@ -142,7 +162,11 @@ func (w *Waiter) Wait(ctx context.Context, cluster *cli.Connection) ([]*model.Sn
 			}
 		}
 		views, err := cl.Views(pollCtx)
-		if w.done(pollCtx, views, err) {
+		isDone := w.done(pollCtx, views, err)
+		if w.mistake != nil && w.mistake() != nil {
+			return nil, 0, w.mistake()
+		}
+		if isDone {
 			return views, time.Since(w.since).Truncate(time.Millisecond), nil
 		}
 		select {

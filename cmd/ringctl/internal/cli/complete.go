@@ -150,7 +150,7 @@ func (f *Factory) CompleteZones(c *cobra.Command, args []string, _ string) ([]st
 func (f *Factory) CompleteConditions(
 	c *cobra.Command, _ []string, partial string,
 ) ([]string, cobra.ShellCompDirective) {
-	for _, prefix := range []string{"joined=", "gone="} {
+	for _, prefix := range []string{"joined=", "restarted=", "gone="} {
 		if strings.HasPrefix(partial, prefix) {
 			names, directive := f.CompleteMembers(c, nil, "")
 			for i := range names {
@@ -159,7 +159,8 @@ func (f *Factory) CompleteConditions(
 			return names, directive
 		}
 	}
-	return []string{"healthy", "converged", "joined=", "gone=", "members=", "partition/"}, cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveNoSpace
+	conditions := []string{"healthy", "converged", "joined=", "restarted=", "release=", "gone=", "members=", "partition/"}
+	return conditions, cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveNoSpace
 }
 
 // CompletePartitions completes the first argument with a partition, and shows its state.

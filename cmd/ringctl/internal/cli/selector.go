@@ -51,6 +51,21 @@ func (s *Selector) Validate() error {
 	return nil
 }
 
+// CheckZones returns an error for a zone in which a ring has no instance, and of which it has no tombstone.
+func (s *Selector) CheckZones(view *model.Snapshot, ring string) error {
+	for _, name := range s.zones {
+		_, known := resolve.Zone(view, ring, name)
+		hasLeft := func(t model.Tombstone) bool { return strings.EqualFold(t.Zone, name) }
+		for _, r := range resolve.Rings(view, ring) {
+			known = known || slices.ContainsFunc(r.Tombstones, hasLeft)
+		}
+		if !known {
+			return view.NotFound("zone", name, resolve.ZoneNames(view, ring))
+		}
+	}
+	return nil
+}
+
 // ResolveNames corrects the spelling of zones, and warns about zones and patterns that fit no instance.
 func (s *Selector) ResolveNames(names Namer, ring string) {
 	s.zones = names.Zones(ring, s.zones)

@@ -26,6 +26,8 @@ type membersOptions struct {
 	tenant   string
 	// shardSize is nil unless it is given.
 	shardSize *int
+	// hasZones is true once a view has had the selected zones. --watch goes on if they empty later.
+	hasZones bool
 }
 
 func newMembersCommand(f *cli.Factory) *cobra.Command {
@@ -157,7 +159,14 @@ func (o *membersOptions) instances(s *model.Snapshot, args []string) ([]document
 		}
 		rings = []model.Ring{*r}
 	}
-	o.ResolveNames(o.NamesIn(s), o.NamesIn(s).Ring(cli.First(args)))
+	ring := o.NamesIn(s).Ring(cli.First(args))
+	if !o.hasZones {
+		if err := o.CheckZones(s, ring); err != nil {
+			return nil, err
+		}
+		o.hasZones = true
+	}
+	o.ResolveNames(o.NamesIn(s), ring)
 	items := []document.Member{}
 	for i := range rings {
 		var shard []string
