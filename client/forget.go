@@ -205,11 +205,13 @@ func (r *planViews) forgetStep(target *model.Ring, id string) (Step, []Check) {
 		checks = append(checks, Check{Name: "heartbeat", Level: Pass, ID: id, Text: fmt.Sprintf("last heartbeat %s ago, older than the timeout of %s", model.FormatAge(age), timeout)})
 	default:
 		text := fmt.Sprintf("it is alive: last heartbeat %s ago, the timeout is %s. A running instance registers again with its next heartbeat; stop it first", model.FormatAge(age), timeout)
+		var until time.Time
 		if r.down(target.Key, id) && !r.running(target.Key, id) {
+			until = model.UnixTime(e.Timestamp).Add(timeout + time.Second) // rings have whole seconds
 			text = fmt.Sprintf("it is down, but its last heartbeat was only %s ago (timeout %s), so it may be restarting. "+
 				"Wait, or use --force if it will not return", model.FormatAge(age), timeout)
 		}
-		checks = append(checks, Check{Name: "heartbeat", Level: Refuse, ID: id, Text: text})
+		checks = append(checks, Check{Name: "heartbeat", Level: Refuse, ID: id, Text: text, Until: until})
 		s.Fingerprint = fingerprint(&e, false)
 	}
 	if alive < len(r.All) && e.State != ring.Left {

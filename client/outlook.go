@@ -162,14 +162,18 @@ func samePartition(a, b *model.Partition) bool {
 	return a.State == b.State && a.Since.Equal(b.Since) && a.Locked == b.Locked && slices.Equal(a.Owners, b.Owners)
 }
 
-// observingDrain returns the drain that an outlook describes. Its window is the one that the cluster reports, which
-// can-stop uses too. The default of a drain applies only if the cluster reports none.
+// observingDrain returns the drain that an outlook describes.
 func observingDrain(r *model.PartitionRing, id int32) DrainRequest {
-	req := DrainRequest{Ring: r.Key, Partition: id}
+	return DrainRequest{Ring: r.Key, Partition: id, Window: OutlookWindow(r)}
+}
+
+// OutlookWindow returns the [DrainRequest].Window with which a drain waits exactly as long as an [Outlook] says. It is
+// zero if the cluster reports how long its queries need the owners, because a drain always waits for that.
+func OutlookWindow(r *model.PartitionRing) time.Duration {
 	if r.WindowFrom() != model.SourceCluster || r.Window() == 0 {
-		req.Window = DefaultDrainWindow
+		return DefaultDrainWindow
 	}
-	return req
+	return 0
 }
 
 func pendingOutlook(s *model.Snapshot, r *model.PartitionRing, p *model.Partition) *Outlook {

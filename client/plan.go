@@ -66,6 +66,8 @@ type Check struct {
 	ID string `json:"id,omitempty"`
 	// Code is set if the check reports a reason or a limit of [model.Snapshot.Judge].
 	Code model.ReasonCode `json:"code,omitempty"`
+	// Until is set for a refusal that ends by itself at that time.
+	Until time.Time `json:"until,omitzero"`
 }
 
 func checkOf(name string, level CheckLevel, id string, reason model.Reason) Check {

@@ -196,7 +196,9 @@ func (c *liveSource) Apply(ctx context.Context, p *client.Plan, reason string,
 	if c.about.ReadOnly != "" {
 		return nil, errReadOnly
 	}
-	return c.client.Apply(ctx, p, client.ApplyOptions{Progress: report, Every: c.drainInterval, Reason: reason})
+	isForced := !screen.RefusedUntil(p).IsZero() // its dialog has asked for the word force
+	return c.client.Apply(ctx, p,
+		client.ApplyOptions{Progress: report, Every: c.drainInterval, Reason: reason, Force: isForced})
 }
 
 // NewReplay returns a source of recorded snapshots, oldest first. The sequence is read

@@ -67,11 +67,44 @@ func (d *Dialog) Plan() *client.Plan { return d.plan }
 // SetPlan shows the result of the checks.
 func (d *Dialog) SetPlan(p *client.Plan, err error) {
 	d.plan, d.err, d.phase = p, err, Asking
-	if err != nil || p.Pending() == 0 || p.Allowed(false) != nil {
+	switch {
+	case err != nil || p.Pending() == 0:
 		d.phase = Done
-		return
+	case p.Allowed(false) == nil:
+		d.confirm = confirmationOf(p)
+	case !RefusedUntil(p).IsZero():
+		d.confirm = confirmation{phrase: "force " + p.Confirm, warning: "This cannot be undone."}
+	default:
+		d.phase = Done
 	}
-	d.confirm = confirmationOf(p)
+}
+
+// RefusedUntil returns the end of the wait if a plan is refused only because it is too early; otherwise the zero time.
+// That is the one refusal which the dashboard lets a user override, because the user may know that a machine is gone.
+func RefusedUntil(p *client.Plan) (until time.Time) {
+	for _, check := range p.Checks {
+		switch {
+		case check.Level != client.Refuse && check.Level != client.Block:
+		case check.Until.IsZero():
+			return time.Time{}
+		case check.Until.After(until):
+			until = check.Until
+		}
+	}
+	return until
+}
+
+// countdown says how long a plan is still too early; nothing for other plans.
+func (d *Dialog) countdown(t *widget.Theme, w int, now time.Time) []line {
+	until := RefusedUntil(d.plan)
+	if until.IsZero() {
+		return nil
+	}
+	text := "The wait is over. Press Esc and ask again, and no force is needed."
+	if left := until.Sub(now); left > 0 {
+		text = "Too early: no force is needed in " + age(left) + "."
+	}
+	return append([]line{nil}, wrapped(t.Warn, "", t.Warn, text, w)...)
 }
 
 // SetProgress shows the progress of the change.
@@ -208,7 +241,7 @@ func (d *Dialog) lines(t *widget.Theme, w int, env Env, spinner int) (upper, low
 	}
 	switch d.phase {
 	case Asking:
-		lower = slices.Concat(d.prompt(t, w), d.reasonLines(t, w), []line{nil})
+		lower = slices.Concat(d.countdown(t, w, env.Now), d.prompt(t, w), d.reasonLines(t, w), []line{nil})
 	case Applying:
 		lower = []line{nil, d.progressLine(t, spinner), nil}
 		if d.drains() {
@@ -229,6 +262,9 @@ func (d *Dialog) command() string {
 	command := model.OnCluster(d.Flags, d.Change.Command(d.ringName()))
 	if d.Reason() != "" {
 		command += " " + shell.Quote("--reason="+d.Reason())
+	}
+	if d.plan != nil && !RefusedUntil(d.plan).IsZero() {
+		command += " --force"
 	}
 	switch {
 	case d.plan == nil:

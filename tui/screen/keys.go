@@ -55,7 +55,15 @@ func instanceChange(key, ring, selected string, marked []string) Action {
 // nil if it has none.
 func partitionChange(key string, ring *model.PartitionRing, selected *model.Partition, marked []string) Action {
 	if action, ok := partitionActions[key]; ok {
-		return Propose{NewChange(action, ring.Key, marked...)}
+		isInUse := selected.State == "ACTIVE" || len(selected.Owners) > 0
+		if action == client.RemovePartition && isInUse && len(marked) == 1 && marked[0] == partitionID(selected) {
+			action = client.Drain // the removal alone would be refused, and the drain leads to it
+		}
+		change := NewChange(action, ring.Key, marked...)
+		if action == client.Drain {
+			change.Window = client.OutlookWindow(ring)
+		}
+		return Propose{change}
 	}
 	if key != keyForgetEverywhere {
 		return nil

@@ -140,6 +140,11 @@ func (c *Console) submit(w http.ResponseWriter, r *http.Request, title string, r
 	case wasShown:
 		page := c.changePageOf(r, title, q, result.Plan)
 		page.Result = result
+		for i := range page.Checks {
+			if page.Checks[i].Level == client.Refuse {
+				page.Checks[i].Level = "forced"
+			}
+		}
 		c.render(w, http.StatusOK, "change.html", page)
 	default:
 		w.Header().Set("Location", "#")
