@@ -210,7 +210,8 @@ func (r *planViews) partitionChecks(p *Plan, target *model.PartitionRing, req Pa
 		if entry.State != partition.Inactive && !isAbandoned {
 			add("state", Block, "it is %s; only INACTIVE partitions can be removed (ringctl partition deactivate %d)", entry.State.ShortName(), req.Partition)
 		} else {
-			add("state", Pass, "%s since %s", entry.State.ShortName(), model.FormatTime(model.UnixTime(entry.StateTimestamp)))
+			since := model.FormatTime(model.UnixTime(entry.StateTimestamp))
+			add("state", Pass, "%s since %s", entry.State.ShortName(), since)
 		}
 		switch {
 		case len(owners) > 0 && req.drained != nil && req.drained.removeFirst:

@@ -110,7 +110,7 @@ type Plan struct {
 	again func(context.Context, *planViews) (*Plan, error)
 	// views are the views that the plan is based on. They show where the cluster keeps its leases.
 	views []*model.Snapshot
-	// reliesOn are the instances that only the change makes necessary, so that nobody may stop them while it is made.
+	// reliesOn are the instances that only the change makes necessary, so no other caller may stop them meanwhile.
 	reliesOn []string
 	// partition is the request of a plan that changes a partition ring.
 	partition *PartitionRequest

@@ -26,7 +26,7 @@ func (s *Snapshot) judgeNewDemands(r *PartitionRing, p *Partition, state string)
 	after.Partitions[0].State = state
 	after.Partitions[0].Age = 0
 	if state == "ACTIVE" {
-		after.sharded = false // a shard without an owner would get work that nobody does
+		after.sharded = false // a shard without an owner would get work that no process does
 	}
 	c := s.ownersScenario(r)
 	c.cautious = true

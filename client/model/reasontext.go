@@ -110,8 +110,8 @@ func (j *judge) predict(a attempt, f *failure) string {
 			return fmt.Sprintf("queries could miss recent data without %s: wait until every replica is back", JoinSome(absent))
 		}
 		return fmt.Sprintf("queries would miss recent data that also lacks the copies of %s: "+
-			"wait until every replica is back, or wait %s after a scale-down", JoinSome(absent), humanize.Duration(recent)) +
-			flushedHint(j.absent)
+			"wait until every replica is back, or wait %s after a scale-down",
+			JoinSome(absent), humanize.Duration(recent)) + flushedHint(j.absent)
 	default:
 		return j.predictQuorum(a, f)
 	}

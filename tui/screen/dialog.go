@@ -94,7 +94,7 @@ func RefusedUntil(p *client.Plan) (until time.Time) {
 	return until
 }
 
-// countdown says how long a plan is still too early; nothing for other plans.
+// countdown returns the lines that show the rest of the wait, if the plan is too early.
 func (d *Dialog) countdown(t *widget.Theme, w int, now time.Time) []line {
 	until := RefusedUntil(d.plan)
 	if until.IsZero() {

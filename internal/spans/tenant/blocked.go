@@ -20,7 +20,7 @@ type BlockedQuery struct {
 }
 
 const (
-	// everyQuery is the one pattern that may match all queries, because nobody writes it by mistake.
+	// everyQuery is the one pattern that may match all queries, because it is not written by mistake.
 	everyQuery = ".*"
 	// cutMark ends a form that was too long for a list.
 	cutMark = "…"

@@ -8,7 +8,8 @@ import (
 	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
 
-const rulesOfTeam = "overrides:\n  team:\n    read:\n      blocked_queries:\n        - reason: too expensive\n          "
+const rulesOfTeam = "overrides:\n  team:\n    read:\n      blocked_queries:\n" +
+	"        - reason: too expensive\n          "
 
 func TestBlockedQueries(t *testing.T) {
 	const (

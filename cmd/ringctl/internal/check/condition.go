@@ -108,8 +108,8 @@ func (o *waitOptions) forInstances(list string, holds func(s *model.Snapshot, ri
 	}
 }
 
-// objectTo ends the wait for a name that no ring has, not even as a tombstone. Only gossip keeps tombstones, so in other
-// stores the name may be that of an instance that has just gone, and causes only a warning.
+// objectTo ends the wait for a name that no ring has, not even as a tombstone. Only gossip keeps tombstones, so in
+// other stores the name may be that of an instance that has just gone, and only causes a warning.
 func (o *waitOptions) objectTo(views []*model.Snapshot, ring, name string) {
 	if o.ignoreNotFound {
 		return

@@ -66,7 +66,8 @@ Conditions (all of several --for must hold):
 	flags.Var(cli.DurationValue(&o.max, 5*time.Minute), "max", "give up after this time")
 	flags.StringVar(&o.since, "since", "",
 		"the `time` after which a restart counts, such as 10m or a timestamp (default: now)")
-	flags.BoolVar(&o.ignoreNotFound, "ignore-not-found", false, "count an instance that the cluster does not know as gone")
+	flags.BoolVar(&o.ignoreNotFound, "ignore-not-found", false,
+		"count an instance that the cluster does not know as gone")
 	flags.BoolVar(&o.reachedOnly, "reached-only", false,
 		"ignore nodes that cannot be reached, for example through a tunnel; implies --assume-ready")
 	flags.Var(cli.DurationValue(&o.interval, 5*time.Second), "interval", "poll interval")
