@@ -38,6 +38,16 @@ type outage struct {
 
 func ofProcesses(names ...string) outage { return outage{names, names} }
 
+func ofZone(zone string) outage {
+	o := outage{named: []string{"zone " + zone}}
+	for _, l := range outageLayout {
+		if l[2] == zone {
+			o.victims = append(o.victims, l[1])
+		}
+	}
+	return o
+}
+
 // outageLayout has two queriers, so that a component without replicas can also lose a process and go on.
 var outageLayout = append(slices.Clone(layout), [3]string{"querier", "querier-2", "c"})
 
@@ -52,16 +62,7 @@ func allOutages() []outage {
 			all = append(all, ofProcesses(first, second))
 		}
 	}
-	for _, zone := range []string{"a", "b", "c"} {
-		o := outage{named: []string{"zone " + zone}}
-		for _, l := range outageLayout {
-			if l[2] == zone {
-				o.victims = append(o.victims, l[1])
-			}
-		}
-		all = append(all, o)
-	}
-	return all
+	return append(all, ofZone("a"), ofZone("b"), ofZone("c"))
 }
 
 // fault takes a process out, and returns the function that brings it back.
@@ -136,6 +137,17 @@ func inOwnNetwork(t *testing.T) bool {
 	return true
 }
 
+// TestHeadlineInSomeOutages is a sample of TestHeadlineInEveryOutage with every component and every kind of fault.
+func TestHeadlineInSomeOutages(t *testing.T) {
+	if !inOwnNetwork(t) {
+		return
+	}
+	c := startOutageCluster(t, true)
+	checkOutages(t, c, killed, ofProcesses("distributor"), ofProcesses("backend-worker"), ofZone("b"))
+	checkOutages(t, c, paused, ofProcesses("ingester-a"), ofProcesses("query-frontend"))
+	checkOutages(t, c, cutOff, ofProcesses("querier-2"), ofProcesses("live-store-a-0", "live-store-b-0"))
+}
+
 func TestHeadlineInEveryOutage(t *testing.T) {
 	if !inOwnNetwork(t) {
 		return
@@ -163,32 +175,9 @@ func startOutageCluster(t *testing.T, ownGroups bool) *cluster {
 	return c
 }
 
-// checkOutage applies a fault to a healthy cluster, and compares all faces with each other and with the clients.
-//
-// The first reading should be right, because it rests on probes and not on timeouts of the cluster. On a busy machine,
-// though, processes that should be healthy miss their deadlines, and that is another outage than the intended one. So
-// the test fails only for a headline that is wrong each time that the fault is applied. A false "work" has no such
-// excuse, and fails it at once.
-func checkOutage(t *testing.T, c *cluster, f fault, o outage) error {
-	t.Helper()
-	const attempts = 3
-	var all error
-	for range attempts {
-		err := tryOutage(t, c, f, o)
-		if err == nil {
-			return nil
-		}
-		all = errors.Join(all, err)
-		if errors.Is(err, errFalseWork) {
-			break
-		}
-	}
-	return fmt.Errorf("%s: %w", strings.Join(o.victims, ", "), all)
-}
-
-// tryOutage applies a fault once. It takes a few readings, which end long before the heartbeat timeout, and logs the
-// time until one is right.
-func tryOutage(t *testing.T, c *cluster, f fault, o outage) (err error) {
+// checkOutage applies a fault to a healthy cluster, and compares all faces with each other and with the clients. It
+// takes a few readings, which end long before the heartbeat timeout, and logs the time until one is right.
+func checkOutage(t *testing.T, c *cluster, f fault, o outage) (err error) {
 	t.Helper()
 	const readings = 3
 	spared := c.nodes[slices.IndexFunc(c.nodes, func(n *node) bool { return !slices.Contains(o.victims, n.name) })]
@@ -212,7 +201,7 @@ func tryOutage(t *testing.T, c *cluster, f fault, o outage) (err error) {
 			break
 		}
 	}
-	return err
+	return fmt.Errorf("%s: %w", strings.Join(o.victims, ", "), err)
 }
 
 // checkOutages reports the failures together at the end, where a log that is cut short still has them.
