@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 )
@@ -15,7 +16,13 @@ const ClusterIDPrefix = "~cluster/"
 var validID = regexp.MustCompile(`^[0-9a-f]{24}$`)
 
 // ClusterIDs returns the IDs of a bucket, the oldest first.
-func ClusterIDs(ctx context.Context, b Bucket) (ids []string, _ error) {
+func ClusterIDs(ctx context.Context, b Bucket) ([]string, error) {
+	ids, err := IDsAndProbes(ctx, b)
+	return slices.DeleteFunc(ids, isProbe), err
+}
+
+// IDsAndProbes returns the IDs of a bucket together with those that a [Prober] has written.
+func IDsAndProbes(ctx context.Context, b Bucket) (ids []string, _ error) {
 	err := b.List(ctx, ClusterIDPrefix, func(o Object) error {
 		if id := strings.TrimPrefix(o.Name, ClusterIDPrefix); validID.MatchString(id) {
 			ids = append(ids, id)

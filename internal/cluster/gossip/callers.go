@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"time"
 )
 
 // Nodes also call each other outside gossip, at the addresses in the rings. Such an address can belong to a node of
@@ -31,7 +32,13 @@ func (c *Cluster) AdmitCall(ctx context.Context, name string) error {
 		!slices.Contains(cfg.ClusterLabelsAccepted, label) {
 		return errors.New("it belongs to a cluster with another memberlist.cluster_label")
 	}
-	if c.kin != nil && marks != "" && !c.kin.knows(ctx, strings.SplitN(marks, ",", maxNamedMarks)...) {
+	if c.kin == nil || marks == "" {
+		return nil
+	}
+	// The mark may be a probe that the caller has written a moment ago.
+	ctx, cancel := context.WithTimeout(ctx, doubtTimeout)
+	defer cancel()
+	if !c.kin.knowsSince(ctx, time.Now(), strings.SplitN(marks, ",", maxNamedMarks)) {
 		return errOtherCluster
 	}
 	return nil

@@ -58,10 +58,14 @@ func (d Dialer) Pull(ctx context.Context, addr string) (*View, error) {
 // values of the view alias it. It returns the memory, possibly reallocated, for the next call, which invalidates the
 // view.
 func (d Dialer) PullInto(ctx context.Context, addr string, memory []byte) (*View, []byte, error) {
+	return d.pull(ctx, addr, wire.AppendPull(nil), memory)
+}
+
+func (d Dialer) pull(ctx context.Context, addr string, request, memory []byte) (*View, []byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, d.timeout())
 	defer cancel()
 	start := time.Now()
-	conn, err := d.open(ctx, addr, append(wire.AppendPull(nil), httpProbe))
+	conn, err := d.open(ctx, addr, append(request, httpProbe))
 	if err != nil {
 		return nil, memory, fmt.Errorf("pull from %s: %w", addr, err)
 	}

@@ -19,6 +19,9 @@ type Identity struct {
 	// storage at the same moment, and Reread finds those that were added since. Each has at most 32 letters or digits.
 	IDs    []string
 	Reread func(context.Context) ([]string, error)
+	// Probe returns an ID that it has just added to the storage, and that Reread finds. A copy of the storage has the
+	// same IDs, but not this one. If Probe is nil, the storage cannot be copied, and IDs are proof enough.
+	Probe func(context.Context) (string, error)
 	// Shared tells object storage from a directory. The two are never the same storage, even if one has the other's IDs.
 	Shared bool
 }
@@ -51,7 +54,8 @@ type kin struct {
 	marks map[string]bool
 	named []string // the first of them that were published, see [Cluster.NameInCalls]
 
-	reread chan time.Time // holds when Reread last began; empty while a call runs or waits
+	reread    chan time.Time // holds when Reread last began; empty while a call runs or waits
+	hasFailed bool           // that call has failed; only the goroutine that has emptied reread uses it
 }
 
 func newKin(identity *Identity) *kin {
@@ -119,7 +123,7 @@ func (k *kin) knows(ctx context.Context, marks ...string) bool {
 	select {
 	case last := <-k.reread:
 		if time.Since(last) >= rereadPeriod {
-			last = k.read(ctx)
+			last, _ = k.read(ctx) // without the storage the sender is refused, and tries again
 		}
 		k.reread <- last
 	default:
@@ -127,28 +131,42 @@ func (k *kin) knows(ctx context.Context, marks ...string) bool {
 	return k.has(marks)
 }
 
-// knowsSince is knows, but waits for a read of the storage that began after the marks were received. An earlier
-// one may lack the ID of a node that has only just started.
+// knowsSince is knows, but waits for a successful read of the storage that began after the marks were received. An
+// earlier one may lack the ID of a node that has only just started. So unless ctx has ended, false means that the
+// storage lacks the marks.
 func (k *kin) knowsSince(ctx context.Context, received time.Time, marks []string) bool {
-	select {
-	case last := <-k.reread:
-		if !k.has(marks) && last.Before(received) && clock.Sleep(ctx, rereadPeriod-time.Since(last)) == nil {
-			last = k.read(ctx)
+	for !k.has(marks) && ctx.Err() == nil {
+		if k.readSince(ctx, received, marks) {
+			break
 		}
-		k.reread <- last
-	case <-ctx.Done():
 	}
 	return k.has(marks)
 }
 
-// read adds the IDs of the storage, and returns when it began.
-func (k *kin) read(ctx context.Context) (began time.Time) {
+// readSince reads the storage once, and reports whether a read that began after a time has succeeded.
+func (k *kin) readSince(ctx context.Context, since time.Time, marks []string) bool {
+	select {
+	case last := <-k.reread:
+		isNeedless := k.has(marks) || (!last.Before(since) && !k.hasFailed)
+		if !isNeedless && clock.Sleep(ctx, rereadPeriod-time.Since(last)) == nil {
+			last, isNeedless = k.read(ctx)
+		}
+		k.reread <- last
+		return isNeedless
+	case <-ctx.Done():
+		return false
+	}
+}
+
+// read adds the IDs of the storage, and returns when it began. The caller has emptied k.reread.
+func (k *kin) read(ctx context.Context) (began time.Time, ok bool) {
 	began = time.Now()
 	if k.Reread != nil {
-		ids, _ := k.Reread(ctx) // without the storage the sender is refused, and tries again
+		ids, err := k.Reread(ctx)
 		k.addIDs(ids)
+		k.hasFailed = err != nil
 	}
-	return began
+	return began, !k.hasFailed
 }
 
 // admitPacket takes the sender's address as a packet has it, and returns it without the mark.
@@ -181,13 +199,16 @@ func (c *Cluster) admitExchange(ctx context.Context, request []byte) error {
 	if len(marks) == 0 || c.kin.knows(ctx, marks...) || c.kin.knowsSince(ctx, received, marks) {
 		return nil
 	}
+	if err := ctx.Err(); err != nil {
+		return fmt.Errorf("read the IDs of the storage: %w", err)
+	}
 	c.log.Warn("gossip: refused a node of another cluster, which has the same label and another bucket",
 		"node", nodes[0].Name, "addr", nodes[0].Addr, "hint", otherClusterHint)
 	return errOtherCluster
 }
 
 const otherClusterHint = "give all nodes the same bucket in storage.trace, which with the backend local is one " +
-	"shared directory; if the bucket has moved, copy the objects below ~cluster/ from the old one"
+	"shared directory; a cluster on a copy of the bucket needs memberlist.join_members of its own"
 
 // maxUnmarked bounds the responses that kinFirst waits for: in a cluster of another product, no node has a mark.
 const maxUnmarked = 8
@@ -207,13 +228,12 @@ func (c *Cluster) kinFirst(ctx context.Context, seeds []string) (ordered []strin
 			last = err
 			continue
 		}
-		switch marks := marksOf(view.Nodes); {
-		case len(marks) == 0:
+		if marks := marksOf(view.Nodes); len(marks) == 0 {
 			unmarked = append(unmarked, addr)
-		case c.kin.has(marks) || c.kin.knowsSince(ctx, time.Now(), marks):
+		} else if c.kin.has(marks) || c.checkSeed(ctx, view) == nil {
 			return slices.Concat(seeds[i:i+1], unmarked, seeds[i+1:]), nil
-		default:
-			last = fmt.Errorf("%s: %w; %s", addr, errOtherCluster, otherClusterHint)
+		} else {
+			last = otherClusterAt(addr)
 		}
 		if len(unmarked) == maxUnmarked {
 			break

@@ -313,8 +313,8 @@ func (c *Cluster) join(ctx context.Context, addrs []string, enough int) (joined 
 		if joined >= enough || ctx.Err() != nil {
 			break
 		}
-		n, err := c.ml.Join([]string{a})
-		if n > 0 {
+		ok, err := c.joinSeed(ctx, a)
+		if ok {
 			joined++
 		} else if err != nil && !errors.Is(last, errOtherCluster) { // which says more than a closed connection
 			last = err

@@ -9,7 +9,6 @@ import (
 	"net"
 	"slices"
 	"sync"
-	"time"
 )
 
 // JoinRefusal returns an error if this node is alone because its seeds refuse it: at least one seed responds, and every
@@ -57,11 +56,8 @@ func (c *Cluster) trySeed(ctx context.Context, addr string) (accepts bool, refus
 	case err != nil || (len(view.Nodes) == 1 && view.Nodes[0].Name == c.name):
 		return false, nil
 	}
-	marks := marksOf(view.Nodes)
-	if c.kin != nil && len(marks) > 0 && !c.kin.knowsSince(ctx, time.Now(), marks) {
-		return false, fmt.Errorf("%s: %w; %s", addr, errOtherCluster, otherClusterHint)
-	}
-	return true, nil
+	refusal = c.checkSeed(ctx, view)
+	return refusal == nil, refusal
 }
 
 // isRefusal reports whether an exchange has reached a process, and has failed over the label or TLS.

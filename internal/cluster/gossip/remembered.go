@@ -65,8 +65,8 @@ func (c *Cluster) rememberMembers(ctx context.Context) {
 // joinRemembered joins the remembered members, and reports whether it has found one. One member is not enough, because
 // after a restart of everything, they may have formed several groups that know nothing of each other.
 //
-// The addresses may have gone to other clusters since, and no operator has named them. So it joins only a node that
-// shows the ID of this cluster's bucket.
+// The addresses may have gone to other clusters since, and no operator has named them. They may also come from a copy
+// of a disk or of the bucket. So it joins only a node that proves that it uses the storage of this node.
 func (c *Cluster) joinRemembered(ctx context.Context, remembered []string) (joined bool) {
 	if c.kin == nil {
 		return false
@@ -74,12 +74,10 @@ func (c *Cluster) joinRemembered(ctx context.Context, remembered []string) (join
 	known := append(c.otherMembers(), c.Addr())
 	addrs := slices.DeleteFunc(slices.Clone(remembered), func(a string) bool { return slices.Contains(known, a) })
 	addrs = addrs[:min(len(addrs), maxRemembered)]
-	limited, cancel := context.WithTimeout(ctx, recallTimeout)
-	defer cancel()
 	found := make(chan string, len(addrs)) // "" for a node that is down or a stranger
 	for _, addr := range addrs {
 		go func() {
-			if view, err := c.dialer().Pull(limited, addr); err != nil || !c.kin.has(marksOf(view.Nodes)) {
+			if !c.sharesStorage(ctx, addr) {
 				addr = ""
 			}
 			found <- addr
@@ -96,4 +94,17 @@ func (c *Cluster) joinRemembered(ctx context.Context, remembered []string) (join
 		}
 	}
 	return joined
+}
+
+// sharesStorage reports whether a node responds at an address, and proves that it uses the storage of this node.
+func (c *Cluster) sharesStorage(ctx context.Context, addr string) bool {
+	briefly, cancel := context.WithTimeout(ctx, recallTimeout)
+	defer cancel()
+	view, err := c.dialer().Pull(briefly, addr)
+	if err != nil {
+		return false
+	}
+	ctx, cancel = context.WithTimeout(ctx, proofTimeout)
+	defer cancel()
+	return c.compareStorage(ctx, view) == storageSame
 }

@@ -12,6 +12,7 @@ import (
 // Disks knows the disks that have left the cluster with spans.
 type Disks interface {
 	Absent() []ringapi.Absence
+	Foreign() []ringapi.Absence
 	Lost() []ringapi.Holder
 	Forget(ctx context.Context, req ringapi.ForgetDisks) error
 }
@@ -20,7 +21,7 @@ func lossOf(name string, h *ringapi.Holder, state string) traceapi.Loss {
 	return traceapi.Loss{Instance: name, Ring: h.Ring, From: h.From, To: h.To, State: state}
 }
 
-// missedDisks returns the absent disks without which queries fail.
+// missedDisks returns the absent disks without which queries fail, and the disks of other installations that mark them.
 func (a *API) missedDisks() (missed []ringapi.Absence) {
 	if a.Disks == nil {
 		return nil
@@ -30,7 +31,7 @@ func (a *API) missedDisks() (missed []ringapi.Absence) {
 			missed = append(missed, d)
 		}
 	}
-	return missed
+	return append(missed, a.Disks.Foreign()...)
 }
 
 // lossesOfDisks returns the spans that absent disks withhold, and those that operators have given up.

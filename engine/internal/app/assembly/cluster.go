@@ -2,6 +2,7 @@ package assembly
 
 import (
 	"context"
+	"errors"
 	"net"
 	"path/filepath"
 	"slices"
@@ -90,13 +91,18 @@ func (e *Engine) closeIdle(ctx context.Context) error {
 	}
 }
 
-// needsRegister reports whether the process follows the records of the replicas' disks. A process that is no part of a
-// cluster need not, because no other disk can return to it. It has a register only for what Kafka may delete.
+// needsRegister reports whether the process reads or writes the records of disks.
 func (e *Engine) needsRegister() bool {
-	c := e.cfg
 	needs := []string{config.TargetIngester, config.TargetLiveStore, config.TargetBuilder, config.TargetQuerier,
 		config.TargetFrontend, config.TargetDistributor}
-	return (c.Clustered() || c.UsesKafka() || c.Ingest.Kafka.AbandonTopic != "") && slices.ContainsFunc(needs, c.Has)
+	return slices.ContainsFunc(needs, e.cfg.Has)
+}
+
+// followsDisks reports whether queries may need other disks of this installation. A process that is no part of a
+// cluster has no other disk, but Kafka may delete its spans.
+func (e *Engine) followsDisks() bool {
+	c := e.cfg
+	return e.needsRegister() && (c.Clustered() || c.UsesKafka() || c.Ingest.Kafka.AbandonTopic != "")
 }
 
 // openRegister follows the records of the replicas' disks.
@@ -108,17 +114,34 @@ func (e *Engine) openRegister() error {
 	rc := register.Config{
 		Bucket: e.storage.Bucket, File: filepath.Join(c.Storage.Trace.WAL.Path, "replicas.json"), View: e.rings.ReplicaView,
 		Visible: horizon.VisibleAfter(c), Listed: max(horizon.ListedAfter(c.Storage.Trace.Poll), time.Minute),
-		Exchange: e.peers.ExchangeRecords,
+		Exchange: e.peers.ExchangeRecords, Prove: e.proveBucket, Label: c.Memberlist.ClusterLabel, IsOwnLabel: e.isOwnLabel,
+		Retention: func() time.Duration { return e.limits.LongestRetention("") },
 	}
-	if c.Has(config.TargetQuerier) || (c.Has(config.TargetFrontend) && c.UsesKafka()) { // no ring shows what Kafka loses
+	polls := c.Has(config.TargetQuerier) || (c.Has(config.TargetFrontend) && c.UsesKafka())
+	if polls && e.followsDisks() { // no ring shows what Kafka loses
 		rc.Poll = c.Storage.Trace.Poll
 	}
 	if e.spans != nil {
 		rc.Built = e.builtAt
 	}
 	e.register = register.Open(rc, e.log.With("part", "register"))
-	e.life.Add("records of replicas", e.tenants.occupancy.After(e.register.Run))
+	e.life.Add("records of replicas", e.rings.AfterJoin(e.register.Run))
 	return nil
+}
+
+// isOwnLabel reports whether nodes with a cluster label may be members of this cluster.
+func (e *Engine) isOwnLabel(label string) bool {
+	m := &e.cfg.Memberlist
+	return label == m.ClusterLabel || m.ClusterLabelVerificationDisabled || slices.Contains(m.ClusterLabelsAccepted, label)
+}
+
+// proveBucket returns a context whose calls only a node with the bucket of this process admits.
+func (e *Engine) proveBucket(ctx context.Context) (context.Context, error) {
+	if e.rings.Cluster == nil || !rings.OnlyGossips(e.cfg) {
+		return nil, errors.New("only nodes whose rings are in gossip check the bucket of a caller")
+	}
+	name, err := e.rings.Cluster.NameWithProof(ctx)
+	return peer.WithClusterName(ctx, name), err
 }
 
 // builtAt returns when the block-builders had read all records of a partition, or the zero time.

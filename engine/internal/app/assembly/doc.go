@@ -5,7 +5,6 @@
 //   - ports and server have the listeners, and the rules for requests.
 //   - preflight checks the machine, and join checks the cluster that a node has found.
 //   - buckets, rings and kafka connect the process to the bucket, the rings and the topic.
-//   - occupancy keeps a second installation off the bucket.
 //   - limits knows the limits of each tenant, and horizon the times on which exact results rely.
 //   - planner adds the absent replicas to the plan of a query.
 //   - workers lets backend workers cooperate, and flush gets recent spans into a backup.

@@ -59,7 +59,8 @@ type Engine struct {
 // components has what the target of a process selects. Each pointer is nil if the process does not have that part.
 type components struct {
 	spans       *spanlog.Client    // of the Kafka write path
-	register    *register.Register // of the disks in a cluster
+	register    *register.Register // of the disks that use the bucket
+	single      *register.Single   // of a process that is no part of a cluster
 	replicas    replicas.Local
 	served      map[peer.Role]peer.Replica // the replicas behind the rules of ingesters and live-stores
 	uploads     shutdown.UploadLog         // of the ingester
@@ -103,7 +104,6 @@ func Open(ctx context.Context, cfg config.Config, log *slog.Logger, p Process) (
 		func() error { return e.openStorage(ctx) },
 		func() error { return e.readIdentity(ctx) },
 		e.openCluster,
-		e.openOccupancy,
 		e.openSpanLog,
 		e.openRegister,
 		func() error { return e.checkLeftKafka(ctx) },
@@ -144,8 +144,4 @@ func (e *Engine) Ready() error { return e.life.Ready.Err() }
 
 // AwaitWrites returns when a running engine stores spans, or when that depends on other processes. In the second case
 // it logs what is missing.
-func AwaitWrites(ctx context.Context, e *Engine) {
-	if e.tenants.occupancy.Await(ctx) == nil { // it logs a refusal itself
-		e.rings.AwaitWrites(ctx)
-	}
-}
+func AwaitWrites(ctx context.Context, e *Engine) { e.rings.AwaitWrites(ctx) }

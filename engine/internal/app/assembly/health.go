@@ -16,13 +16,10 @@ import (
 func (e *Engine) watchHealth() *status.Node {
 	checks := e.openChecks()
 	joining := join.Node{
-		Instance: e.cfg.Instance.ID, Rings: e.rings, Replicas: e.replicas, Occupancy: e.tenants.occupancy,
+		Instance: e.cfg.Instance.ID, Rings: e.rings, Replicas: e.replicas,
 		IsBlind: func() bool { // with Kafka, the spans of a stray node are not in its replicas alone
 			return e.storage.WasDown && !e.cfg.UsesKafka() && e.register != nil && e.register.IsBlind()
 		},
-	}
-	if !e.storage.WasDown {
-		joining.Bucket = e.storage.Bucket
 	}
 	if e.rings.Cluster != nil && len(e.cfg.Memberlist.JoinMembers) > 0 {
 		e.tenants.acceptance.Await(joining, e.life)
@@ -31,12 +28,16 @@ func (e *Engine) watchHealth() *status.Node {
 	if e.cfg.Clustered() {
 		join.CheckReleases(joining, e.peers, e.life)
 	}
-	return &status.Node{
+	node := &status.Node{
 		Config: e.cfg, Process: e.life, Ports: e.ports, Rings: e.rings, Limits: e.limits, Storage: e.storage,
-		Replicas: e.replicas, Uploads: &e.uploads, Checks: checks, Risks: watcher, Register: e.register,
+		Replicas: e.replicas, Uploads: &e.uploads, Checks: checks, Risks: watcher,
 		NewPartitions: e.pending, Receiver: e.receiver, Distributor: e.distributor, Frontend: e.frontend,
 		Growth: e.tenants.growth,
 	}
+	if e.followsDisks() {
+		node.Register = e.register
+	}
+	return node
 }
 
 // openChecks lets the distributor and the query-frontend of this process check whether they could serve a request.

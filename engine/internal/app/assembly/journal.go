@@ -25,7 +25,7 @@ func (e *Engine) openJournal(node *status.Node, ownClient func() (*client.Client
 	}
 	dir := filepath.Join(c.Storage.Trace.WAL.Path, "~journal")
 	store := journal.Open(e.storage.Bucket, dir, c.RingAdmin.JournalRetention, log)
-	e.life.Add("uploads of the journal", e.tenants.occupancy.After(store.Run))
+	e.life.Add("uploads of the journal", store.Run)
 	node.RecordOperation = store.Record
 	if e.frontend != nil {
 		recorder := &journal.Recorder{Store: store, Fingerprint: e.rings.Fingerprint, IsChosen: e.isRecorder(),
@@ -36,7 +36,7 @@ func (e *Engine) openJournal(node *status.Node, ownClient func() (*client.Client
 				}
 				return own.Snapshot(ctx)
 			}}
-		e.life.Add("journal", e.tenants.occupancy.After(e.rings.AfterJoin(recorder.Run)))
+		e.life.Add("journal", e.rings.AfterJoin(recorder.Run))
 		e.routes.Handle("GET "+ringapi.PathJournal, store)
 	}
 	return func(a ringapi.Audit) {

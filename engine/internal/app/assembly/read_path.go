@@ -38,13 +38,14 @@ func (e *Engine) openQuerier() error {
 		Addr: e.rings.Addr, Zone: e.cfg.Instance.Zone, Lookback: horizon.Lookback(e.cfg), Now: time.Now,
 	}}
 	var ask func(context.Context) error
-	if e.register != nil {
+	if e.followsDisks() {
 		plans.Disks, ask = e.register, e.register.Ask
 	}
 	e.querier = querier.New(querier.Config{
 		Threads: e.memory.shares.Threads, Concurrent: e.cfg.Querier.MaxConcurrent,
 		PerTenant: jobsPerTenant(e.cfg), ReplicaTimeout: e.cfg.Querier.ReplicaTimeout, Ask: ask,
-		MaxWait: min(e.cfg.Ingester.Recent.KeepBlocks, e.cfg.LiveStore.Recent.KeepBlocks) / 2,
+		Elsewhere: e.register.Elsewhere,
+		MaxWait:   min(e.cfg.Ingester.Recent.KeepBlocks, e.cfg.LiveStore.Recent.KeepBlocks) / 2,
 	}, plans, e.storage.Blocks(e.replicas), e.peers)
 	return nil
 }

@@ -164,7 +164,7 @@ func (e *Engine) newReplica(
 ) *replica.Replica {
 	rc.ID, rc.Now, rc.Threads = e.cfg.Instance.ID, time.Now, e.memory.shares.Threads
 	rc.BlocksAfter, rc.FlushOnShutdown = horizon.InBlocks(e.cfg, c), c.FlushOnShutdown
-	rc.FlushTimeout, rc.Excluded = e.shutdown.UploadTimeout(), e.tenants.occupancy.Await
+	rc.FlushTimeout = e.shutdown.UploadTimeout()
 	rc.Admit, rc.Overrides = e.tenants.admit, e.limits.ForReplica(rc.Role)
 	blocks := e.storage.Blocks(e.replicas)
 	return replica.New(rc, store, blocks, e.peers, e.log.With("component", name), e.componentMetrics(name))
@@ -174,6 +174,7 @@ func (e *Engine) newReplica(
 // last record follows the last upload.
 func (e *Engine) keepRecord(name string, instance *membership.Instance, r *replica.Replica, c register.OwnConfig) {
 	if !e.cfg.Clustered() {
+		e.keepSingleRecord(name, r)
 		return
 	}
 	c.Holder.Ring, c.Holder.Instance, c.Holder.Zone = name, e.cfg.Instance.ID, e.cfg.Instance.Zone
@@ -183,22 +184,29 @@ func (e *Engine) keepRecord(name string, instance *membership.Instance, r *repli
 	c.Dir, c.Publish, c.Addr = filepath.Join(e.cfg.Storage.Trace.WAL.Path, name), instance.SetMarks, e.rings.Addr
 	c.Replica, c.Pushed, c.Damaged = r, r.Store(), r.Store().HasFoundDamage()
 	c.LongestExport, c.EndLoss = e.cfg.Distributor.Timeout, r.Store().EndNewLoss
-	// A node that has given way to another installation takes no spans, and its open record would stop that one's queries.
+	// A node that its cluster refuses takes no spans, and its open record would count against the queries of that cluster.
 	isUsed := c.Expects
-	c.Expects = func() bool { return isUsed() && e.tenants.occupancy.Err() == nil }
+	c.Expects = func() bool { return isUsed() && e.tenants.acceptance.Stray() == nil }
 	own := e.register.Keep(c)
 	r.SetRecord(own)
-	instance.SetHasLeft(e.register.HasLeft)
+	instance.SetDispensable(e.register.IsDispensable)
 	e.life.Ready.Add("replaced disks of ring "+name, func() error {
-		if e.tenants.occupancy.Err() != nil { // that is reported, and the records are not read before
-			return nil
-		}
 		if name == config.TargetIngester && r.CaughtUp() != nil { // ringctl must not take it for one that serves
 			return nil
 		}
 		return own.Ready()
 	})
-	e.life.Add("record of the "+name, e.tenants.occupancy.After(own.Run))
+	e.life.Add("record of the "+name, own.Run)
+}
+
+// keepSingleRecord is keepRecord for a process that is no part of a cluster. Its replicas share one record.
+func (e *Engine) keepSingleRecord(name string, r *replica.Replica) {
+	if e.single == nil {
+		e.single = e.register.KeepSingle(e.cfg.Instance.ID, filepath.Join(e.cfg.Storage.Trace.WAL.Path, name))
+		e.life.Add("record of the disk", e.single.Run)
+	}
+	e.single.Add(r.Store())
+	r.SetRecord(e.single)
 }
 
 // addReplica registers a replica. Its service starts before those of its rings and stops after them.

@@ -44,7 +44,7 @@ func (e *Engine) openServers() error {
 	if e.frontend != nil {
 		e.frontend.RegisterStreaming(nodes)
 	}
-	if e.register != nil {
+	if e.followsDisks() {
 		peerpb.RegisterRegisterServer(nodes, e.register)
 	}
 	healthpb.RegisterHealthServer(nodes, node.Checks.HealthServer())

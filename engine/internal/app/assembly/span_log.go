@@ -32,7 +32,7 @@ func (e *Engine) installation() spanlog.Installation {
 		IsWriter: e.cfg.Has(config.TargetDistributor), RescueTime: rescueTime,
 		Visible: horizon.ListedAfter(e.cfg.Storage.Trace.Poll),
 	}
-	if e.needsRegister() {
+	if e.followsDisks() {
 		in.NoteLoss = func(ctx context.Context, l spanlog.Loss) error {
 			return e.register.NoteDeleted(ctx, l.TopicID, l.Partition, l.From, l.To)
 		}
@@ -127,8 +127,8 @@ func (e *Engine) openBuilder() error {
 		Concurrency: e.cfg.Builder.Concurrency,
 	}, e.spans, log, e.life.Metrics)
 	if e.cfg.LiveStore.Recent.FlushOnShutdown {
-		e.shutdown.AddBuilder(e.builder, e.tenants.occupancy.Err)
+		e.shutdown.AddBuilder(e.builder)
 	}
-	e.life.Add(config.TargetBuilder, e.tenants.occupancy.While(e.builder.Run))
+	e.life.Add(config.TargetBuilder, e.rings.AfterJoin(e.builder.Run))
 	return nil
 }

@@ -1,7 +1,6 @@
 package assembly
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"path/filepath"
@@ -12,7 +11,6 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/app/config"
 	"github.com/ringctl/ringctl/engine/internal/app/join"
 	"github.com/ringctl/ringctl/engine/internal/app/machine"
-	"github.com/ringctl/ringctl/engine/internal/app/occupancy"
 	"github.com/ringctl/ringctl/engine/internal/app/replicas"
 	"github.com/ringctl/ringctl/internal/spans/tenant"
 )
@@ -21,15 +19,8 @@ import (
 type tenantGate struct {
 	folders    machine.TenantFolders
 	acceptance join.Acceptance
-	occupancy  *occupancy.Occupancy // nil in a process that only reads
-	growth     *replicas.Growth     // nil outside a cluster, and off the write path
+	growth     *replicas.Growth // nil outside a cluster, and off the write path
 	writePath  func(tenantID string) string
-}
-
-// openOccupancy keeps the process off a bucket that another installation uses.
-func (e *Engine) openOccupancy() (err error) {
-	e.tenants.occupancy, err = join.Occupy(e.cfg, e.storage, e.rings, e.replicas.Flush, e.life)
-	return err
 }
 
 // openGrowth keeps a cluster that has had three ingesters from falling to one copy.
@@ -44,14 +35,14 @@ func (e *Engine) openGrowth(ctx context.Context) error {
 	g.Load(ctx, e.storage.WasDown)
 	e.tenants.growth, e.tenants.writePath = g, e.limits.WritePath
 	e.life.Ready.AddWarning("spans are refused", g.Refusal)
-	e.life.Add("growth of the cluster", e.tenants.occupancy.After(g.Run))
+	e.life.Add("growth of the cluster", g.Run)
 	return nil
 }
 
 // admit refuses the spans of a tenant that the file system would confuse with another, spans that would get too few
-// copies, and all spans while this node has not found its cluster or another installation uses its bucket.
+// copies, and all spans while this node has not found its cluster.
 func (g *tenantGate) admit(tenantID string) error {
-	if err := cmp.Or(g.acceptance.Stray(), g.occupancy.Await(context.Background())); err != nil {
+	if err := g.acceptance.Stray(); err != nil {
 		return grpcstatus.Error(codes.Unavailable, err.Error())
 	}
 	if err := g.growth.Refusal(); err != nil && g.writePath(tenantID) == config.PathReplicated {

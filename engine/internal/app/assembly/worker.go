@@ -39,7 +39,7 @@ func (e *Engine) openWorker() error {
 	c, s, poll := e.cfg.Worker.Compaction, e.storage, e.cfg.Storage.Trace.Poll
 	log := e.log.With("component", config.TargetWorker)
 	dir, _ := filepath.Abs(scratch) // without it, the instance alone names the claim
-	claims := retention.NewWorkers(s.Bucket, e.cfg.Instance.ID, dir)
+	claims := retention.NewWorkers(s.Bucket, e.claimant(), e.cfg.Instance.ID, dir)
 	kept := limits.NewRetentions(e.limits, s.Bucket, claims, log)
 	team := workers.Team{Instance: instance, Peers: e.peers}
 	e.worker, err = backendworker.New(backendworker.Config{
@@ -55,7 +55,7 @@ func (e *Engine) openWorker() error {
 	e.bucketWatch = &workers.BucketWatch{
 		Bucket: s.Bucket, Poll: poll, Instance: instance, Claims: claims, Applied: kept.Applied, Log: log,
 	}
-	e.life.Add(config.TargetWorker, e.tenants.occupancy.While(func(ctx context.Context) error {
+	e.life.Add(config.TargetWorker, e.rings.AfterJoin(func(ctx context.Context) error {
 		ctx = budget.NewContext(ctx, e.memory.queries.All.Background())
 		return kept.During(pause.NewContext(ctx, e.queriesNeedCores, c.Settle/2), func(ctx context.Context) error {
 			return e.bucketWatch.During(ctx, e.worker.Run)
@@ -67,6 +67,14 @@ func (e *Engine) openWorker() error {
 		})
 	}
 	return nil
+}
+
+// claimant names the installation of this process: a cluster by its label, and a single process by its disk.
+func (e *Engine) claimant() string {
+	if e.single != nil {
+		return "disk " + e.single.Disk()
+	}
+	return "cluster " + e.cfg.Memberlist.ClusterLabel
 }
 
 // queriesNeedCores reports whether merges should give way. With more cores, the one of a merge matters little.

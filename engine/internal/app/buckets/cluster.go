@@ -23,8 +23,9 @@ func (s *Storage) Identity(ctx context.Context) *gossip.Identity {
 			"err", err)
 		return nil
 	}
-	return &gossip.Identity{IDs: ids, Shared: s.cfg.Storage.Trace.Backend != "local",
-		Reread: func(ctx context.Context) ([]string, error) { return bucket.ClusterIDs(ctx, s.Bucket) }}
+	prober := &bucket.Prober{Bucket: s.Bucket}
+	return &gossip.Identity{IDs: ids, Shared: s.cfg.Storage.Trace.Backend != "local", Probe: prober.Probe,
+		Reread: func(ctx context.Context) ([]string, error) { return bucket.IDsAndProbes(ctx, s.Bucket) }}
 }
 
 // RecordedAddresses returns the gossip addresses of some replicas that have used the bucket.

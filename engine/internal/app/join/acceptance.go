@@ -9,15 +9,13 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/app/lifecycle"
-	"github.com/ringctl/ringctl/engine/internal/app/occupancy"
 	"github.com/ringctl/ringctl/engine/internal/app/rings"
-	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
-// Acceptance keeps a node from becoming ready while its join_members refuse it, or while it cannot reach the cluster
-// that uses its bucket. Such a node would be a cluster of its own: it would store single copies that no other node
-// finds, and a rolling update would go on to the next node.
+// Acceptance keeps a node from becoming ready while its join_members refuse it, or while it reaches neither them
+// nor the bucket. Such a node would be a cluster of its own: it would store single copies of which no other node
+// learns, and a rolling update would go on to the next node.
 //
 // The check ends for good once it has passed, so that a stranger at a reused address cannot take a running node out.
 // The zero value accepts the node.
@@ -27,11 +25,9 @@ type Acceptance struct {
 
 // Node is the process that joins.
 type Node struct {
-	Instance  string
-	Rings     *rings.Rings
-	Bucket    bucket.Bucket // nil if it was down at the start
-	Replicas  Replicas
-	Occupancy *occupancy.Occupancy
+	Instance string
+	Rings    *rings.Rings
+	Replicas Replicas
 	// IsBlind reports whether neither the bucket nor another node has told the process about earlier spans.
 	IsBlind func() bool
 }
@@ -42,8 +38,7 @@ type Replicas interface {
 	AreNew(started time.Time) bool
 }
 
-// Stray returns an error while the node is refused, or has not found the running cluster that uses its bucket. It must
-// store no spans meanwhile.
+// Stray returns an error while the node is refused, or may have missed its cluster. It must store no spans meanwhile.
 func (a *Acceptance) Stray() error { return *cmp.Or(a.stray.Load(), new(error)) }
 
 // Await adds the service that makes the check, for a node that gossips and has join_members.
@@ -58,8 +53,7 @@ func (a *Acceptance) Await(n Node, p *lifecycle.Process) {
 	p.Add("join check", n.Rings.AfterJoin(func(ctx context.Context) error {
 		for attempt := 0; ctx.Err() == nil; attempt++ {
 			err := n.Rings.Cluster.JoinRefusal(ctx)
-			stray := n.checkLivingCluster(ctx, started)
-			err = cmp.Or(err, stray, n.checkBlindStart(ctx, started))
+			err = cmp.Or(err, n.checkBlindStart(ctx, started))
 			a.stray.Store(&err)
 			refusal.Store(&err)
 			if err == nil {

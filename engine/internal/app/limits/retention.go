@@ -24,7 +24,7 @@ type Retentions struct {
 }
 
 // NewRetentions returns the retentions of a backend worker. With workers, which may be nil, it applies the longest
-// retention of all running workers.
+// retention that any worker has claimed.
 func NewRetentions(o *Overrides, b bucket.Bucket, workers *retention.Workers, log *slog.Logger) *Retentions {
 	r := &Retentions{cfg: o.process, limits: o, record: retention.NewRecord(b, log), workers: workers, log: log}
 	if r.cfg.Storage.Trace.Backend == "local" {
@@ -45,10 +45,11 @@ func (r *Retentions) configured() retention.Configuration {
 func (r *Retentions) Compaction(tenantID string, all compactor.Config) (compactor.Config, bool) {
 	c, merge := r.limits.compaction(tenantID, all)
 	applied := r.record.Of(tenantID, r.configured().Of(tenantID))
-	c.Retention, c.MaxStored = applied.Period, applied.Size.Bytes
 	if r.workers != nil {
-		c.Retention = r.workers.Period(tenantID, c.Retention)
+		applied = r.workers.Extend(tenantID, applied)
 	}
+	c.Retention = applied.Period
+	c.MaxStored = applied.Size.Bytes
 	if r.clock != nil {
 		now := time.Now()
 		c.Retention, c.Abandon = r.clock.Extend(now, c.Retention), r.clock.Extend(now, c.WithDefaults().Abandon)

@@ -56,6 +56,8 @@ type Bucket interface {
 	LastBackup() time.Time
 	// Strangers returns the backend workers of other installations.
 	Strangers() []string
+	// Leftovers returns the objects by which installations that no longer run keep more than this one would.
+	Leftovers() []string
 }
 
 // Watcher knows the risks of a process. It is safe for concurrent use.
@@ -112,6 +114,12 @@ func (w *Watcher) Current(now time.Time) (all []ringapi.Risk) {
 	if len(strangers) > 0 {
 		add(ringapi.RiskSharedBucket, "another installation uses this bucket (backend worker %s), so the longest "+
 			"retention applies; give each its own bucket or prefix", humanize.List(strangers, 3))
+	}
+	if w.cfg.Bucket != nil {
+		if names := w.cfg.Bucket.Leftovers(); len(names) > 0 {
+			add(ringapi.RiskSharedBucket, "an installation that has stopped keeps traces longer than this one, so its "+
+				"retention applies; if it will not return, delete this object from the bucket: %s", humanize.List(names, 3))
+		}
 	}
 	if w.cfg.Worker != nil {
 		if ids := w.cfg.Worker.CutShort(); len(ids) > 0 {

@@ -13,6 +13,7 @@ type backedUpAt time.Time
 
 func (b backedUpAt) LastBackup() time.Time { return time.Time(b) }
 func (backedUpAt) Strangers() []string     { return nil }
+func (backedUpAt) Leftovers() []string     { return nil }
 
 func TestRisksAppearInTime(t *testing.T) {
 	const day = 24 * time.Hour

@@ -18,14 +18,10 @@ type Builder interface {
 }
 
 // AddBuilder makes a block-builder write its open sections into the bucket when it has stopped. Call it after the
-// service of its ring has been added, and before its own. excluded returns an error while the bucket is another
-// installation's.
-func (s *Sequence) AddBuilder(b Builder, excluded func() error) {
+// service of its ring has been added, and before its own.
+func (s *Sequence) AddBuilder(b Builder) {
 	s.process.Add("last blocks of the block-builder", func(ctx context.Context) error {
 		<-ctx.Done()
-		if excluded() != nil {
-			return nil
-		}
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), s.UploadTimeout())
 		defer cancel()
 		if err := b.Finish(ctx); err != nil {

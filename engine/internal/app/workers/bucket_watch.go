@@ -39,13 +39,24 @@ func (w *BucketWatch) LastBackup() time.Time { return *cmp.Or(w.lastBackup.Load(
 // Strangers returns the backend workers of other installations that use the bucket.
 func (w *BucketWatch) Strangers() []string { return *cmp.Or(w.strangers.Load(), new([]string)) }
 
+// Leftovers returns the objects by which installations that no longer run keep more than this one would.
+func (w *BucketWatch) Leftovers() (names []string) {
+	for name, c := range w.Claims.Others() {
+		if c.IsLeftover {
+			names = append(names, name+" of "+c.Instance)
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
 // During runs work, and claims the bucket until that returns.
 func (w *BucketWatch) During(ctx context.Context, work func(context.Context) error) error {
 	// Another installation deletes twelve polls after its start at the earliest.
 	err := lifecycle.Alongside(ctx, min(max(2*w.Poll, time.Second), retention.RenewEvery), w.update, work)
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
 	defer cancel()
-	_ = w.Claims.Leave(ctx) // otherwise the claim expires
+	_ = w.Claims.Leave(ctx) // otherwise the worker counts as running for some more minutes
 	return err
 }
 
@@ -68,6 +79,9 @@ func (w *BucketWatch) update(ctx context.Context) {
 	for name, c := range w.Claims.Others() {
 		if members == nil {
 			break
+		}
+		if c.IsLeftover {
+			continue
 		}
 		if _, ok := members.InstanceByID(c.Instance); !ok || c.Instance == w.Instance.ID() {
 			outside[name] = cmp.Or(w.outside[name], c.Renewed)

@@ -28,28 +28,6 @@ func awaitRefusal(t *testing.T, n *node, tenantID string, status int, reason str
 	}
 }
 
-func TestASecondProcessWaitsForTheBucket(t *testing.T) {
-	t.Parallel()
-	yaml := fmt.Sprintf("storage: {trace: {blocklist_poll: 1s, local: {path: %q}}}", t.TempDir())
-	first, second := single(t, t.TempDir(), yaml), single(t, t.TempDir(), yaml)
-	first.launch()
-	first.ready()
-	tr := newTraffic(t, func() string { return first.addr("otlp-http") }, "", "first")
-	must(t, tr.send(t.Context(), rand.New(rand.NewPCG(1, 2)), 3, 5))
-	second.launch()
-	awaitRefusal(t, second, "", http.StatusServiceUnavailable, "another installation uses this bucket")
-	tr.check(first.http)
-	first.stop()
-	second.ready()
-	tr.check(second.http)
-
-	second.kill()
-	third := single(t, t.TempDir(), yaml)
-	third.launch()
-	third.ready()
-	tr.check(third.http)
-}
-
 func TestANodeWithAnotherDirectoryIsRefused(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t)

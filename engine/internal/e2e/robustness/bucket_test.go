@@ -35,6 +35,8 @@ type store struct {
 	objects map[string]object
 	written func(name string) // is called after each Put; may be nil
 
+	limitsWrites bool // to one in a second for each object
+
 	condition string // is guarded by the mutex of the network
 }
 
@@ -67,6 +69,10 @@ func (s *store) Put(ctx context.Context, name string, r io.Reader, size int64) e
 		return fmt.Errorf("put %s: %w", name, err)
 	}
 	s.mu.Lock()
+	if s.limitsWrites && time.Since(s.objects[name].modified) < time.Second {
+		s.mu.Unlock()
+		return fmt.Errorf("put %s: 429 Too Many Requests", name)
+	}
 	s.objects[name] = object{data, time.Now()}
 	s.mu.Unlock()
 	if s.written != nil {

@@ -25,6 +25,8 @@ type node struct {
 	name, target, zone string
 	id                 string // in the rings; a successor keeps the name that steps use, but gets another ID
 	isForeign          bool   // it belongs to another cluster
+	isOnCopy           bool   // that cluster has a copy of the bucket, and the same label
+	hasOurSeeds        bool   // it also has the same join_members
 	ip                 netip.Addr
 	replica, front     bool // it has recent data; it takes the requests of users
 	partition          int  // that it owns; 0 for an ingester
@@ -167,7 +169,7 @@ backend_worker:
 storage:
   trace:
     backend: s3
-    s3: {bucket: traces, endpoint: "127.0.0.1:1", access_key: unused, secret_key: unused}
+    s3: {bucket: $bucket, endpoint: "127.0.0.1:1", access_key: unused, secret_key: unused}
     blocklist_poll: $poll
 `
 
@@ -186,7 +188,10 @@ func (w *world) configuration(n *node) string {
 		forgetAfter = 2
 	}
 	label, gossip, delay, handover := "tempod", "", "0s", "0s"
-	if n.isForeign {
+	bucket := "traces"
+	if n.isOnCopy {
+		bucket = stagingBucket
+	} else if n.isForeign {
 		label = "other"
 	}
 	if l.slowGossip {
@@ -203,7 +208,7 @@ func (w *world) configuration(n *node) string {
 		"target": n.target, "name": n.id, "zone": n.zone, "ip": n.ip, "seeds": strings.Join(seeds, ", "),
 		"token": w.tokenFile, "path": path, "unregister": l.unregister, "factor": max(w.factor, 1), "aware": l.zones > 0,
 		"kafka": kafka, "label": label, "gossip": gossip, "tenants": l.tenants, "overrides": w.overridesFile(),
-		"delay": delay, "handover": handover, "flush": !l.noFlush,
+		"delay": delay, "handover": handover, "flush": !l.noFlush, "bucket": bucket,
 		"forget": forgetAfter, "retention": l.keepsSpansFor(), "cut": waits.cut, "poll": waits.poll,
 		"keepLocal": waits.keepLocal, "keepMerged": waits.keepMerged, "settle": waits.settle, "heartbeat": waits.heartbeat,
 	} {
@@ -215,7 +220,7 @@ func (w *world) configuration(n *node) string {
 // seedsOf returns the nodes that a node has in join_members.
 func (w *world) seedsOf(n *node) []*node {
 	switch {
-	case n.isForeign:
+	case n.isForeign && !n.hasOurSeeds:
 		return w.foreign
 	case w.layout.oneSeed:
 		return w.nodes[:1]

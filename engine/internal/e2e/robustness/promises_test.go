@@ -210,6 +210,9 @@ func (w *world) judgeOutcome(n *node, p *process, kind int, what string, r reque
 func (w *world) demand(s step) {
 	w.wait(s)
 	w.stopAllowed()
+	for _, n := range w.nodes {
+		n.lingers = false // the members remove the entry of a dead node that has a successor
+	}
 	w.promises = promises{}
 	w.reassess()
 	if len(w.entrances()) == 0 {

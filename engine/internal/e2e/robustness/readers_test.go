@@ -140,6 +140,10 @@ func (w *world) ask(n *node, p *process, q query) (repeat bool) {
 	if w.layout.tenants {
 		q.what += " of tenant " + q.tenant
 	}
+	if w.isMarkForOtherCluster(err, r) {
+		w.counts["marks for another cluster"]++
+		return false
+	}
 	if err == nil {
 		w.counts["compared results"]++
 		w.compare(n, q, r, got)

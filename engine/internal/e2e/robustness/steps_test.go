@@ -31,8 +31,13 @@ var stepKinds = map[string]func(*world, step){
 	"cut":           (*world).cut,          // NODE [NODE…] [OPTION]: calls between the first node and the others fail
 	"snapshot":      (*world).takeSnapshot, // NODE…: copies the disks
 	"revert":        (*world).revert,       // NODE…: a node that is down gets the disk of its snapshot
-	"other-cluster": (*world).otherCluster, // starts a second cluster on the bucket, and sends it an export
+	"other-cluster": (*world).otherCluster, // [OPTION…]: starts a second cluster; see there
 	"move":          (*world).moveTenants,  // PATH: the overrides give all tenants another write path
+
+	"end-other-cluster": (*world).endOtherCluster, // stop|crash
+	"empty-bucket":      (*world).emptyBucket,
+	"limit-writes":      (*world).limitWrites,
+	"expect-ring":       (*world).expectInRing, // N: the ring of the ingesters has that many entries
 
 	"kafka":         (*world).setKafka,     // down|up
 	"topic":         (*world).harmTopic,    // delete|replace|truncate|compact [OPTION]: see there

@@ -80,23 +80,3 @@ func (w *world) addSuccessor(old *node) *node {
 	w.nodes = append(w.nodes, next)
 	return next
 }
-
-// otherCluster starts three nodes with another cluster label on the same bucket, as in a blue-green move. Results may
-// have the spans that these nodes get, and the nodes may refuse to work.
-func (w *world) otherCluster(step) {
-	if len(w.foreign) > 0 {
-		return
-	}
-	for i := range 3 {
-		name := fmt.Sprint("other-", i)
-		w.foreign = append(w.foreign, &node{name: name, id: name, target: "all", ip: addressOf(200 + i), isForeign: true})
-	}
-	for _, n := range w.foreign {
-		w.launch(n)
-	}
-	w.sleep(20 * time.Second)
-	spans := w.model.newTraces(w.layout.tenantIDs()[0], "other", tracesPerExport, time.Now())
-	if err := w.post(w.foreign[0], spans); err != nil {
-		w.note("  the other cluster refuses the export: %v", err)
-	}
-}

@@ -36,7 +36,8 @@ type world struct {
 	factor       int // in the configuration files
 	fewestCopies int // the lowest factor so far
 	nodes        []*node
-	foreign      []*node // of another cluster on the same bucket
+	foreign      []*node   // of another cluster on the same bucket, or on a copy
+	otherEndedAt time.Time // when that cluster has stopped in good order
 	network      *network
 	outside      *host // of users and operators, which reach both sides of a split
 	stores       map[string]*store

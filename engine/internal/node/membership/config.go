@@ -39,8 +39,8 @@ type Config struct {
 	// UnregisterOnShutdown removes the entry at shutdown; otherwise it remains as LEAVING.
 	UnregisterOnShutdown bool
 	// AutoForget removes other instances without a heartbeat for this number of timeouts. Zero: never.
-	AutoForget int
-	hasLeft    func(ring.Instance) bool // see [Instance.SetHasLeft]
+	AutoForget  int
+	dispensable func(ring.Instance) bool // see [Instance.SetDispensable]
 	// MaxAhead is how far in the future other nodes accept a heartbeat. An entry that a wrong clock has dated later is
 	// dated back. Zero: never.
 	MaxAhead time.Duration

@@ -55,19 +55,21 @@ func (m *instanceState) forgetSilent(d *ring.Desc, now time.Time, e *effect) {
 	}
 }
 
-// forgetLeftovers removes the entries without a heartbeat whose processes are known to have left. A node that was cut
-// off for longer than tombstones are kept brings such entries back, and each would count against the quorums for ever.
+// forgetLeftovers removes the entries without a heartbeat that are known to be dispensable, because each would count
+// against the quorums for ever. Machines that die leave such entries, and a node that was cut off for longer than
+// tombstones are kept brings them back.
 func (m *instanceState) forgetLeftovers(d *ring.Desc, now time.Time, e *effect) {
-	if m.cfg.hasLeft == nil || !m.cfg.UnregisterOnShutdown {
+	if m.cfg.dispensable == nil || !m.cfg.UnregisterOnShutdown {
 		return
 	}
 	for id, inst := range d.Instances {
 		age := now.Sub(time.Unix(inst.Timestamp, 0)).Truncate(time.Second)
 		// An instance that has kept its entry on purpose is LEAVING.
-		if id != m.cfg.ID && inst.State == ring.Active && age > m.cfg.Lookup.HeartbeatTimeout && m.cfg.hasLeft(inst) {
+		isSilent := inst.State == ring.Active && age > m.cfg.Lookup.HeartbeatTimeout
+		if id != m.cfg.ID && isSilent && m.cfg.dispensable(inst) {
 			delete(d.Instances, id)
 			e.changed = true
-			e.record(EventForgot, id, "silent", age, "because", "it had left the ring, and an outdated view has brought it back")
+			e.record(EventForgot, id, "silent", age, "because", "the ring does not need it for any span")
 		}
 	}
 }

@@ -88,9 +88,9 @@ func (i *Instance) Leave(ctx context.Context) error { return i.send(ctx, leave{}
 // SetUnregister overrides the configured UnregisterOnShutdown.
 func (i *Instance) SetUnregister(on bool) { i.unregister.Store(on) }
 
-// SetHasLeft names the evidence that the process of an entry has stopped in good order or was forgotten. The instance
-// then removes such entries if they return. Call it before Run.
-func (i *Instance) SetHasLeft(hasLeft func(ring.Instance) bool) { i.cfg.hasLeft = hasLeft }
+// SetDispensable names the evidence that no span depends on an entry. The instance then removes such entries when their
+// heartbeats have timed out. Call it before Run.
+func (i *Instance) SetDispensable(test func(ring.Instance) bool) { i.cfg.dispensable = test }
 
 // SetMarks publishes further keys in [ring.Instance].Versions, and removes the keys of the last call.
 // It does not block.

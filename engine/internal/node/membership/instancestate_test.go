@@ -107,7 +107,7 @@ func configFrom(a args) Config {
 	cfg.MinReadyDuration = a.duration("minready", 0)
 	cfg.AutoForget = a.num("forget", 0)
 	cfg.UnregisterOnShutdown = a.flag("unregister", true)
-	cfg.hasLeft = func(i ring.Instance) bool { return slices.Contains(strings.Split(a.get("left", ""), ","), i.ID) }
+	cfg.dispensable = func(i ring.Instance) bool { return slices.Contains(strings.Split(a.get("left", ""), ","), i.ID) }
 	cfg.TokensFile = a.get("tokensfile", "")
 	cfg.Lookup.ReplicationFactor = a.num("rf", 1)
 	return cfg

@@ -22,11 +22,20 @@ type Cluster interface {
 	AdmitCall(ctx context.Context, name string) error
 }
 
+type nameKey struct{}
+
+// WithClusterName returns a context whose calls carry another name than [Cluster.NameInCalls].
+func WithClusterName(ctx context.Context, name string) context.Context {
+	return context.WithValue(ctx, nameKey{}, name)
+}
+
 func (c *Client) nameCluster(
 	ctx context.Context, method string, req, reply any, cc *grpc.ClientConn, call grpc.UnaryInvoker,
 	options ...grpc.CallOption,
 ) error {
-	if c.cluster != nil {
+	if name, ok := ctx.Value(nameKey{}).(string); ok {
+		ctx = metadata.AppendToOutgoingContext(ctx, clusterKey, name)
+	} else if c.cluster != nil {
 		ctx = metadata.AppendToOutgoingContext(ctx, clusterKey, c.cluster.NameInCalls())
 	}
 	return call(ctx, method, req, reply, cc, options...)

@@ -62,7 +62,7 @@ func (f *Frontend) tryRequest(
 	case !f.cfg.RefusePartial || s.limits.allowPartial:
 		return "", nil
 	}
-	gaps := slices.DeleteFunc(found.Gaps(), func(g gap.Gap) bool { return g.Code == gap.Rare || g.Code == gap.Limit })
+	gaps := slices.DeleteFunc(found.Gaps(), func(g gap.Gap) bool { return g.Code.OnlyMarks() || g.Code == gap.Limit })
 	if len(gaps) == 0 {
 		return "", nil
 	}

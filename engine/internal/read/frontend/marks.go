@@ -51,15 +51,15 @@ func (s *session) addPinned(req *query.Request, found *result) error {
 	return req.Merge(s.ctx, found.Response, &query.Response{Trace: otlp})
 }
 
-// WholeTrace returns all spans of a trace as OTLP TracesData, which is empty for an unknown trace. It fails if some may be
-// missing.
+// WholeTrace returns all spans of a trace as OTLP TracesData, which is empty for an unknown trace. It fails if some
+// that this installation has taken may be missing.
 func (f *Frontend) WholeTrace(ctx context.Context, tenantID string, id trace.ID) (otlp []byte, err error) {
 	err = f.serve(ctx, "traces", tenantID, client{}, func(s *session) error {
 		found, err := s.run(query.Request{TraceID: &id}, timeRange{})
 		switch {
 		case err != nil:
 			return err
-		case len(found.Missing) > 0:
+		case found.isUnusable():
 			return errUnreadable(found.missing())
 		}
 		otlp = found.Trace

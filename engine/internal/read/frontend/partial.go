@@ -35,10 +35,16 @@ func (s *session) choosePartial(choice string) error {
 // showsPartial marks a response whose status every client reads.
 func (s *session) showsPartial() { s.refusePartial = s.refusePartial && s.chosePartial }
 
+// refuses reports whether a gap fails a request that refuses partial results. A client that has said so itself may have
+// no way to read the mark for the spans of another installation.
+func (s *session) refuses(g gap.Gap) bool {
+	return !g.Code.OnlyMarks() || (g.Code == gap.Elsewhere && s.chosePartial)
+}
+
 // checkComplete returns an error for a partial result that the client must not get.
 func (s *session) checkComplete(r *result) error {
 	missing, gaps := r.missing(), r.Gaps()
-	if !s.refusePartial || !slices.ContainsFunc(gaps, func(g gap.Gap) bool { return g.Code != gap.Rare }) {
+	if !s.refusePartial || !slices.ContainsFunc(gaps, s.refuses) {
 		return nil
 	}
 	s.countPartial(missing)
@@ -49,6 +55,11 @@ func (s *session) checkComplete(r *result) error {
 	return status.Errorf(code,
 		"the result would be partial; %s, or accept a partial result with %s=true or the override "+
 			"read.allow_partial_results. Missing: %s", advice, partialParam, briefMissing(missing))
+}
+
+// isUnusable reports whether a lookup has a gap that does more than mark it, or has a gap and no span.
+func (r *result) isUnusable() bool {
+	return slices.ContainsFunc(r.Missing, func(g gap.Gap) bool { return !g.Code.OnlyMarks() || len(r.Trace) == 0 })
 }
 
 // briefLength is the length up to which an error names further gaps. A partial result names all.

@@ -7,8 +7,10 @@
 package querier
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"math"
 	"slices"
 	"sync"
 	"time"
@@ -45,6 +47,9 @@ type Config struct {
 	MaxWait time.Duration
 	// Ask returns when the planner knows every disk that has acknowledged a span before the call. It may be nil.
 	Ask func(ctx context.Context) error
+	// Elsewhere returns what a request lacks because other installations have it, and [query.Response.MaxListAge] for
+	// the blocks that they have just uploaded. It may be nil.
+	Elsewhere func(ctx context.Context, from, to time.Time) ([]gap.Gap, time.Duration)
 }
 
 // Querier runs jobs. Safe for concurrent use.
@@ -80,6 +85,10 @@ func (q *Querier) RunJob(ctx context.Context, job *query.Job) (*query.Response, 
 	var plan Plan
 	var last *Plan
 	if job.Recent {
+		wg.Go(func() { q.markElsewhere(ctx, g) })
+		if q.cfg.Ask != nil { // the bucket may also show a new disk of this cluster, which the plan must know
+			wg.Wait()
+		}
 		plan = q.askAndPlan(ctx, &job.Request, nil)
 		wg.Go(func() { last = q.queryReplicas(ctx, plan, g) })
 	}
@@ -102,6 +111,16 @@ func (q *Querier) RunJob(ctx context.Context, job *query.Job) (*query.Response, 
 	rest.Open(ctx, without(late, g.own), dedup.UseAll)
 	q.evaluate(ctx, rest, g)
 	return g.response(ctx)
+}
+
+// markElsewhere adds to g what other installations on the bucket have.
+func (q *Querier) markElsewhere(ctx context.Context, g *merger) {
+	if q.cfg.Elsewhere == nil {
+		return
+	}
+	start, end := g.q.TimeRange()
+	gaps, maxListAge := q.cfg.Elsewhere(ctx, time.Unix(0, start), time.Unix(0, cmp.Or(end, math.MaxInt64)))
+	g.addAll(&merger{gaps: gaps, verdict: verdict{maxListAge: maxListAge}})
 }
 
 // askAndPlan learns the records of the disks, and then plans a request.

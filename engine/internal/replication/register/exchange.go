@@ -33,6 +33,9 @@ const (
 type witness struct {
 	disk, ring, zone, addr string
 	isHealthy              bool
+	// needsProof says that no ring of this process has shown the address. It may come from a copy of the bucket or of a
+	// disk, and then leads to the cluster that has the original.
+	needsProof bool
 }
 
 // witnesses returns the witnesses of all rings in a view. The caller holds mu.
@@ -40,12 +43,17 @@ func (r *Register) witnesses(v View) (all []witness) {
 	now := time.Now()
 	for _, d := range r.look(v) {
 		if !d.InRing && isOpen(&d.Holder) {
-			all = append(all, witness{disk: d.Disk, ring: d.Ring, zone: d.Zone, addr: r.records[d.Disk].Addr})
+			rec := r.records[d.Disk]
+			all = append(all, witness{
+				disk: d.Disk, ring: d.Ring, zone: d.Zone, addr: rec.Addr, needsProof: rec.Addr != rec.memberAddr,
+			})
 		}
 	}
 	for name, members := range v.rings() {
 		for _, i := range members.Undrained().Instances() {
-			all = append(all, witness{ringapi.DiskOf(&i), name, i.Zone, i.Addr, isHealthy(members, &i, now)})
+			all = append(all, witness{
+				disk: ringapi.DiskOf(&i), ring: name, zone: i.Zone, addr: i.Addr, isHealthy: isHealthy(members, &i, now),
+			})
 		}
 	}
 	return all
@@ -127,6 +135,14 @@ func (r *Register) pollAll(ctx context.Context, witnesses []witness, news []entr
 func (r *Register) exchange(ctx context.Context, addr string, expected []witness, news []entry) responses {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
+	isTrusted := slices.ContainsFunc(expected, func(w witness) bool { return !w.needsProof })
+	if !isTrusted && r.cfg.Prove != nil {
+		proven, err := r.cfg.Prove(ctx)
+		if err != nil {
+			return nil
+		}
+		ctx = proven
+	}
 	var theirs *peerpb.Records
 	found := responses{}
 	for _, full := range []bool{false, true} {

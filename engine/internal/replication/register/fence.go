@@ -10,6 +10,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
+	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
 // A record is fenced when no later query can overlook it. A span is acknowledged only under a fenced record that is
@@ -68,6 +69,9 @@ func (o *Own) Admit(ctx context.Context, s ringapi.Spread) error {
 // Disks that find no majority may not know each other, as when they found their ring together. So each reads the bucket
 // after writing to it: of any two, at least one finds the other, and tells it. If the bucket is down, a disk without
 // any witness still fences its record, since a query without a witness then fails.
+//
+// The members that a new disk cannot reach have no reason to miss it. So it also waits until their queries have read
+// the bucket again.
 func (o *Own) fence(ctx context.Context) {
 	r := o.r
 	r.mu.Lock()
@@ -79,6 +83,7 @@ func (o *Own) fence(ctx context.Context) {
 	}
 	news := []entry{r.records[h.Disk].entry}
 	r.mu.Unlock()
+	isUnknown := o.isJoining() && !wasFenced
 	stored := make(chan error, 1)
 	go func() { stored <- r.writeDue(context.WithoutCancel(ctx), false) }()
 	witnesses := o.witnesses()
@@ -103,6 +108,9 @@ func (o *Own) fence(ctx context.Context) {
 	r.saveFile()
 	witnesses = o.witnesses()
 	isMajority := responded.areMost(witnesses, h.Ring)
+	if isUnknown && hasBucket && !isMajority {
+		_ = clock.Sleep(ctx, freshFor) // ctx is checked below
+	}
 	healthy := slices.DeleteFunc(witnesses, func(w witness) bool { return !w.isHealthy })
 	isFenced := ctx.Err() == nil && (isMajority || (hasBucket && responded.areMost(healthy, h.Ring)))
 	r.mu.Lock()
@@ -133,7 +141,7 @@ func (o *Own) handOver(ctx context.Context) {
 	}
 	r.mu.Lock()
 	for _, rec := range r.records {
-		rec.isDue = rec.isDue || mayHold(&rec.Holder)
+		rec.isDue = rec.isDue || (mayHold(&rec.Holder) && !r.isForeign(rec))
 	}
 	r.mu.Unlock()
 	_ = r.writeDue(ctx, false) // then the last record fails too

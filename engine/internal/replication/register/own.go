@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/replication/replica"
+	"github.com/ringctl/ringctl/engine/internal/support/census"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
@@ -75,6 +76,8 @@ type Own struct {
 	turn     int            // of the witnesses that hear the count next
 	idle     int            // updates since the last arrival
 	isReady  bool
+	hasSpans bool // outside the bucket, at the last update
+	isApart  bool // at the last update, see [Own.staysApart]
 }
 
 // Keep starts the record of a replica's disk. Call [Own.Run] before the replica runs, and end it after the replica has
@@ -236,6 +239,7 @@ func (o *Own) update() {
 	r.mu.Unlock()
 	pushed, fromKafka := heldBy(o.cfg.Pushed, r.cfg.Visible), heldBy(o.cfg.FromKafka, r.cfg.Visible)
 	now, expects, isDone := o.cfg.Replica.Redundancy(), o.cfg.Expects(), o.cfg.Done()
+	v := r.cfg.View()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if o.arrivals != arrivals && pushed.isEmpty() { // the first span has come just now
@@ -246,8 +250,10 @@ func (o *Own) update() {
 		o.spread, o.weakAt = now.Spread, time.Now()
 	}
 	h := o.lastRecord()
+	o.hasSpans = !pushed.isEmpty()
+	o.isApart = o.staysApart(v)
 	switch {
-	case isDone:
+	case isDone, o.isApart:
 		h = o.empty()
 	case !pushed.isEmpty():
 		spread := ringapi.SpreadOf(&h)
@@ -282,10 +288,24 @@ func (o *Own) update() {
 	o.change(h)
 }
 
+// staysApart reports whether this is a new disk without spans, whose ring has no more disks than it lacks. The absent
+// disks may be a running cluster that this process cannot reach, and an open record would count against the queries of
+// that cluster. The first push opens the record. It cannot be overlooked, because without a majority, a fence needs
+// the bucket. The caller holds mu.
+func (o *Own) staysApart(v View) bool {
+	if !o.isJoining() || o.arrivals > 0 || o.hasSpans || o.cfg.FromKafka != nil {
+		return false
+	}
+	absent, _ := o.absentPartners(v)
+	open := slices.DeleteFunc(absent, func(d census.Disk) bool { return !isOpen(&d.Holder) })
+	return len(open) > 0 && len(open) >= len(v.members(&o.cfg.Holder))
+}
+
 // isAlone reports whether neither the ring nor the bucket has shown a partner for a while. The caller holds mu.
 func (o *Own) isAlone() bool {
 	for disk, rec := range o.r.records {
-		if disk != o.id.disk && mayHold(&rec.Holder) && isPartner(&rec.Holder, &o.cfg.Holder) {
+		isOther := disk != o.id.disk && !o.r.isForeign(rec)
+		if isOther && mayHold(&rec.Holder) && isPartner(&rec.Holder, &o.cfg.Holder) {
 			return false
 		}
 	}
@@ -336,15 +356,17 @@ func (o *Own) change(h ringapi.Holder) {
 		o.fenced = ringapi.Spread{}
 	}
 	isCountDue := known.Count != o.id.count && time.Since(time.UnixMilli(h.Version)).Abs() > countPeriod
-	if h == o.record && known.Holder == h && !isCountDue {
+	isIdle := isOpen(&h) && !o.hasSpans
+	if h == o.record && known.Holder == h && known.Idle == isIdle && !isCountDue {
 		return
 	}
 	if o.fenced.Copies > 0 { // a query may learn this record at once
 		o.fenced = o.fenced.Strongest(ringapi.SpreadOf(&h))
 	}
 	h.Version = max(time.Now().UnixMilli(), known.Version+1)
-	o.record, o.isWitness = h, o.isWitness || h.State == ringapi.HolderEmpty
-	r.learn(&entry{Holder: h, Addr: o.cfg.Addr, Count: o.id.count}).isDue = true
+	o.record = h
+	o.isWitness = o.isWitness || (h.State == ringapi.HolderEmpty && !o.isApart)
+	r.learn(&entry{Holder: h, Addr: o.cfg.Addr, Count: o.id.count, Label: r.cfg.Label, Idle: isIdle}).isDue = true
 	marks := ringapi.HolderMarks(&h)
 	o.cfg.Replica.NoteDisk(marks[ring.MarkDisk])
 	o.cfg.Publish(marks)

@@ -12,6 +12,9 @@
 //     evidence.
 //  3. A disk that has lost spans has a new ID (identity.go).
 //
+// The records also answer who else uses the bucket. Those of another installation only mark results (others.go), and a
+// process that is no part of a cluster keeps a simpler one (single.go).
+//
 // docs/decisions/0032-absent-replicas.md explains the design, and model_test.go explores it.
 package register
 
@@ -32,7 +35,6 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
 	"github.com/ringctl/ringctl/engine/internal/replication/replica"
 	"github.com/ringctl/ringctl/engine/internal/support/census"
-	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 	"github.com/ringctl/ringctl/internal/support/slowlock"
 )
@@ -51,6 +53,15 @@ type Config struct {
 	Visible, Listed time.Duration
 	// Exchange calls [Register.Exchange] of another process.
 	Exchange func(ctx context.Context, addr string, ours *peerpb.Records) (*peerpb.Records, error)
+	// Prove returns a context with which Exchange succeeds only at a process that uses the same bucket. If it is nil,
+	// every address is trusted.
+	Prove func(context.Context) (context.Context, error)
+	// Label names the cluster in its records. IsOwnLabel reports whether a record with a label belongs to this
+	// installation; if it is nil, the records of all clusters do.
+	Label      string
+	IsOwnLabel func(label string) bool
+	// Retention returns the longest time for which spans are kept, or 0 for no limit. It may be nil.
+	Retention func() time.Duration
 	// Built returns when block-builders had read all records of a partition, or the zero time. It may be nil.
 	Built func(ctx context.Context, partition int32) time.Time
 }
@@ -68,6 +79,7 @@ type Register struct {
 	mu        sync.Mutex
 	records   map[string]*record // by disk
 	owners    map[string]*Own    // of this process, by disk
+	single    *Single            // nil in a cluster
 	unsaved   bool               // the file lacks a change
 	readAt    time.Time          // when the last successful read of the bucket began
 	changedAt time.Time          // when a disk last stopped serving
@@ -81,6 +93,8 @@ type entry struct {
 	ringapi.Holder
 	Addr  string `json:"addr,omitempty"`  // of its process
 	Count int64  `json:"count,omitempty"` // see [identity]
+	Label string `json:"label,omitempty"` // of its cluster; release 0.8.0 writes none
+	Idle  bool   `json:"idle,omitempty"`  // the record is open, but all spans of the disk are in the bucket
 }
 
 // record holds the latest record of a disk, and its state in this process.
@@ -96,6 +110,7 @@ type record struct {
 	learnedAt      time.Time // of its present version and state
 	heardAt        time.Time // when its process last took part in an exchange
 	absentSince    time.Time // zero while a ring has it
+	memberAddr     string    // the last address with which a ring of this process has shown it
 }
 
 // Open loads the records of the last process. [Register.Run] reads the bucket.
@@ -116,13 +131,16 @@ func (r *Register) learn(e *entry) *record {
 		r.records[e.Disk] = known
 	}
 	addr := cmp.Or(known.Addr, e.Addr)
+	label := cmp.Or(known.Label, e.Label)
 	if objectOf(&e.Holder).compare(objectOf(&known.Holder)) > 0 {
 		digest := digestOf(&e.Holder)
 		r.unsaved = r.unsaved || (digest != known.digest && (mayHold(&e.Holder) || mayHold(&known.Holder)))
 		addr = cmp.Or(e.Addr, addr)
+		label = cmp.Or(e.Label, label)
 		known.entry, known.digest, known.learnedAt, known.isDue = *e, digest, time.Now(), false
 	}
 	known.Addr = addr
+	known.Label = label
 	r.learnCount(e.Disk, e.Count)
 	return known
 }
@@ -156,15 +174,14 @@ func mayHold(h *ringapi.Holder) bool {
 
 // isUsed reports whether any disk is known to have stored spans. The caller holds mu.
 func (r *Register) isUsed() bool {
-	return slices.ContainsFunc(slices.Collect(maps.Values(r.records)), func(rec *record) bool { return rec.count > 0 })
+	return slices.ContainsFunc(slices.Collect(maps.Values(r.records)), func(rec *record) bool {
+		return rec.count > 0 && !r.isForeign(rec)
+	})
 }
 
-// HasLeft reports whether the replica of a ring entry has stopped in good order, or has been out of its ring.
-func (r *Register) HasLeft(i ring.Instance) bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	rec := r.records[ringapi.DiskOf(&i)]
-	return rec != nil && rec.State != ringapi.HolderEmpty && (rec.Stopped || rec.State != ringapi.HolderHolds)
+// isOwn reports whether this process keeps the record of a disk. The caller holds mu.
+func (r *Register) isOwn(disk string) bool {
+	return r.owners[disk] != nil || (r.single != nil && r.single.id.disk == disk)
 }
 
 // IsBlind reports whether this process has neither read the bucket nor learned of a disk that has stored spans.
@@ -292,6 +309,12 @@ func (r *Register) Forget(ctx context.Context, req ringapi.ForgetDisks) error {
 	}
 	for _, h := range named {
 		r.close(h, ringapi.HolderForgotten)
+	}
+	for _, h := range r.pendingElsewhere() {
+		if _, isNamed := req.Versions[h.Disk]; isNamed && req.AcceptLoss {
+			r.close(h, ringapi.HolderLost)
+			lost = append(lost, h)
+		}
 	}
 	for _, h := range lost {
 		r.log.Warn("an operator has given up spans", "instance", h.Instance, "disk", h.Disk, "spans", ringapi.HolderExtent(h))

@@ -118,7 +118,7 @@ func (r *Register) read(ctx context.Context) error {
 		if rec.learnedAt.Before(began) || !rec.isStored() { // otherwise this process has written it meanwhile
 			rec.objects = found[disk]
 		}
-		if isRemoved && r.owners[disk] == nil && !r.counts(rec) {
+		if isRemoved && !r.isOwn(disk) && !r.counts(rec) {
 			delete(r.records, disk)
 		}
 	}
@@ -135,7 +135,7 @@ func (r *Register) readDisk(ctx context.Context, objects []object) error {
 	r.mu.Lock()
 	known := r.records[latest.disk]
 	isFirst := r.readAt.IsZero() && (known == nil || !known.isRead)
-	isOver := r.owners[latest.disk] == nil && states[latest.state] == ringapi.HolderUploaded &&
+	isOver := !r.isOwn(latest.disk) && states[latest.state] == ringapi.HolderUploaded &&
 		latest.isOlderThan(r.cfg.Listed+24*time.Hour) // the clock of the bucket may be far off
 	isNews := known == nil || latest.compare(objectOf(&known.Holder)) > 0
 	if known != nil {
@@ -217,7 +217,7 @@ func (r *Register) writeDue(ctx context.Context, ofOthers bool) error {
 			r.mu.Lock()
 			if known := r.records[rec.Disk]; known != nil && err == nil {
 				known.objects = []object{objectOf(&rec.Holder)}
-			} else if known != nil && r.owners[rec.Disk] == nil && rec.Ring != ringapi.HeldByKafka {
+			} else if known != nil && !r.isOwn(rec.Disk) && rec.Ring != ringapi.HeldByKafka {
 				known.isDue = false // another process may have written it, so a read comes first
 			}
 			r.mu.Unlock()

@@ -114,7 +114,7 @@ func (r *Register) learnPublished(rings map[string]*ring.Ring) map[string]*ring.
 				continue
 			}
 			if r.owners[h.Disk] == nil {
-				r.learn(&entry{Holder: h, Addr: all[n].Addr})
+				r.learn(&entry{Holder: h, Addr: all[n].Addr, Label: r.cfg.Label}).memberAddr = all[n].Addr
 			}
 			if other := entries[h.Disk]; other == nil || other.Timestamp < all[n].Timestamp { // after a change of its name
 				entries[h.Disk] = &all[n]
@@ -124,9 +124,14 @@ func (r *Register) learnPublished(rings map[string]*ring.Ring) map[string]*ring.
 	return entries
 }
 
-// counts reports whether a query may lack spans without the disk of a record.
+// counts reports whether a record belongs to this installation, and a query may lack spans without its disk.
 func (r *Register) counts(rec *record) bool {
-	return mayHold(&rec.Holder) || (rec.State == ringapi.HolderUploaded && rec.uploadAge() < r.cfg.Listed)
+	return !r.isForeign(rec) && (mayHold(&rec.Holder) || r.mayBeUnlisted(rec))
+}
+
+// mayBeUnlisted reports whether a disk has uploaded its spans so lately that a list of blocks may lack them.
+func (r *Register) mayBeUnlisted(rec *record) bool {
+	return rec.State == ringapi.HolderUploaded && rec.uploadAge() < r.cfg.Listed
 }
 
 // responds reports whether the process of a disk has answered a call just now.

@@ -67,9 +67,6 @@ type Config struct {
 	Overrides func() Overrides
 	// Admit returns the error that refuses all pushes of a tenant, if any. It may be nil.
 	Admit func(tenantID string) error
-	// Excluded returns an error while another installation uses the bucket, whose recent spans no query here finds. It
-	// may be nil.
-	Excluded func(ctx context.Context) error
 }
 
 const (

@@ -166,11 +166,6 @@ func refuse(response *query.Response, why error) {
 
 // missing returns an error if acknowledged spans may be missing here. Otherwise it returns [query.Response.Heard].
 func (r *Replica) missing(ctx context.Context, q *query.Request) (heard []uint64, err error) {
-	if r.cfg.Excluded != nil {
-		if err := r.cfg.Excluded(ctx); err != nil {
-			return nil, err
-		}
-	}
 	if heard, err = r.missingPushes(ctx, q); err == nil && r.cfg.Follower != nil {
 		err = r.cfg.Follower.Confirm(ctx, q.Tenant)
 	}

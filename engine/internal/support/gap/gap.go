@@ -37,7 +37,14 @@ const (
 	// values has left out long text. These results show only a choice anyway, so that is no reason to refuse them.
 	Rare Code = 9
 	// The number 10 is taken: release 0.7.0 sends it.
+
+	// Elsewhere says that another installation on the bucket has spans that it has not uploaded. That is no reason to
+	// refuse a result, because a forgotten process or a lost disk would then stop the queries until an operator acts.
+	Elsewhere Code = 11
 )
+
+// OnlyMarks reports whether a result with such a gap is returned even to a client that does not accept partial results.
+func (c Code) OnlyMarks() bool { return c == Rare || c == Elsewhere }
 
 var descriptions = map[Code]string{
 	Unreadable:   "data cannot be read",
@@ -49,6 +56,7 @@ var descriptions = map[Code]string{
 	Inconsistent: "parts cannot be combined",
 	Copying:      "replicas are copying spans",
 	Rare:         "rare attributes are left out",
+	Elsewhere:    "another installation has spans",
 }
 
 // String describes all gaps with the code.

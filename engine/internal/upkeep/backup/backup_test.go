@@ -264,7 +264,8 @@ func TestATempodOnTheCopyChangesNoBackup(t *testing.T) {
 	w.must(block.Delete(ctx, view, "a", w.blocks[0].ID))
 	w.must(tracemarks.NewStore(view, quiet).Unpin(ctx, "a", catalogtest.TraceID(1)))
 	catalogtest.UploadBlock(t, view, "a", epoch, epoch, []catalogtest.Span{{Trace: 1, Number: 9}})
-	w.must(retention.NewWorkers(view, "trial", "").Update(ctx, w.now, retention.Settings{}))
+	claimed := retention.Settings{Shared: retention.Setting{Period: time.Hour}}
+	w.must(retention.NewWorkers(view, "trial", "trial", "").Update(ctx, w.now, claimed))
 	w.prune()
 	w.wantIn(NewView(w.dst, quiet), 2, 9)
 	w.wantIn(w.restored(""), -1, 1, 2)

@@ -87,6 +87,26 @@ func AppendPull(b []byte) []byte {
 	return appendBool(appendRaw(b, "Join"), false)
 }
 
+// AppendPullAs is [AppendPull] with the metadata of a sender, by which the receiver can refuse it. The sender appears
+// as a node that has left, which memberlist ignores unless it knows the name. Its versions must suit the receiver.
+func AppendPullAs(b []byte, sender Node) ([]byte, error) {
+	meta, err := AppendMeta(nil, sender.Meta)
+	if err != nil {
+		return nil, err
+	}
+	b = appendMapHeader(append(b, MsgPushPull), 3)
+	b = appendInt(appendRaw(b, "Nodes"), 1)
+	b = appendInt(appendRaw(b, "UserStateLen"), 0)
+	b = appendBool(appendRaw(b, "Join"), false)
+
+	versions := []byte{sender.PMin, sender.PMax, sender.PCur, sender.DMin, sender.DMax, sender.DCur}
+	b = appendMapHeader(b, 4)
+	b = appendRaw(appendRaw(b, "Name"), sender.Name)
+	b = appendRaw(appendRaw(b, "Meta"), string(meta))
+	b = appendInt(appendRaw(b, "State"), int(NodeLeft))
+	return appendRaw(appendRaw(b, "Vsn"), string(versions)), nil
+}
+
 // AppendUser appends a user message in the form used on streams.
 func AppendUser(b, msg []byte) []byte {
 	b = appendMapHeader(append(b, MsgUser), 1)
