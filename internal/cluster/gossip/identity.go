@@ -147,7 +147,7 @@ func (k *kin) knowsSince(ctx context.Context, received time.Time, marks []string
 func (k *kin) readSince(ctx context.Context, since time.Time, marks []string) bool {
 	select {
 	case last := <-k.reread:
-		isNeedless := k.has(marks) || (!last.Before(since) && !k.hasFailed)
+		isNeedless := k.has(marks) || (last.After(since) && !k.hasFailed)
 		if !isNeedless && clock.Sleep(ctx, rereadPeriod-time.Since(last)) == nil {
 			last, isNeedless = k.read(ctx)
 		}

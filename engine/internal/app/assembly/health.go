@@ -28,16 +28,12 @@ func (e *Engine) watchHealth() *status.Node {
 	if e.cfg.Clustered() {
 		join.CheckReleases(joining, e.peers, e.life)
 	}
-	node := &status.Node{
+	return &status.Node{
 		Config: e.cfg, Process: e.life, Ports: e.ports, Rings: e.rings, Limits: e.limits, Storage: e.storage,
-		Replicas: e.replicas, Uploads: &e.uploads, Checks: checks, Risks: watcher,
+		Replicas: e.replicas, Uploads: &e.uploads, Checks: checks, Risks: watcher, Register: e.register,
 		NewPartitions: e.pending, Receiver: e.receiver, Distributor: e.distributor, Frontend: e.frontend,
-		Growth: e.tenants.growth,
+		Growth: e.tenants.growth, FollowsDisks: e.followsDisks(),
 	}
-	if e.followsDisks() {
-		node.Register = e.register
-	}
-	return node
 }
 
 // openChecks lets the distributor and the query-frontend of this process check whether they could serve a request.

@@ -39,7 +39,7 @@ func (e *Engine) openPages(node *status.Node) (_ *ringadmin.Console, err error) 
 	cfg.Changed = e.openJournal(node, ownClient)
 	cfg.WritePath = e.limits.WritePath
 	cfg.Visible = func(ctx context.Context, text string) string { return server.ViewerOf(ctx).Text(text) }
-	if node.Register != nil {
+	if node.FollowsDisks {
 		cfg.ForgetDisks = node.Register.Forget
 	}
 	cfg.MakeRoom = cmp.Or(e.storage.WALDisk, e.storage.BlocksDisk).Spend

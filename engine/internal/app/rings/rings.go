@@ -145,16 +145,6 @@ func (r *Rings) AfterJoin(run func(context.Context) error) func(context.Context)
 // Watched returns the watcher of an instance ring, or nil if this process does not follow the ring.
 func (r *Rings) Watched(name string) *membership.Watcher { return r.instances[name] }
 
-// OpenStores lets [Rings.Stored] read rings that this process may not follow.
-func (r *Rings) OpenStores(names ...string) error {
-	for _, name := range names {
-		if _, err := r.store(config.RingNamed(name)); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 // Stored reads an instance ring from its store, which must be open. The watcher may not have the ring yet.
 func (r *Rings) Stored(ctx context.Context, name string) (*ring.Desc, error) {
 	return membership.Rings(r.stores[name]).Get(ctx, config.RingNamed(name).StoreKey(r.cfg))

@@ -19,7 +19,11 @@ func (p *Node) AcceptLoss(w http.ResponseWriter, req *http.Request) {
 	ctx := req.Context()
 	word, lost, accept := "accepted:", p.Replicas.LostSpans(), p.Replicas.AcceptLoss
 	if name := req.URL.Query().Get("absent"); name != "" {
-		absent := slices.DeleteFunc(p.AbsentReplicas(), func(a ringapi.Absence) bool { return a.InRing || a.Name != name })
+		absent := p.AbsentReplicas()
+		if p.Register != nil {
+			absent = append(absent, p.Register.Foreign()...)
+		}
+		absent = slices.DeleteFunc(absent, func(a ringapi.Absence) bool { return a.InRing || a.Name != name })
 		if len(absent) == 0 {
 			http.Error(w, "no absent replica has this name; see: ringctl status", http.StatusNotFound)
 			return

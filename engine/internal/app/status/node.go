@@ -44,6 +44,8 @@ type Node struct {
 	Uploads  *shutdown.UploadLog // of the ingester
 	Checks   *witness.Checks
 	Risks    *risks.Watcher
+	// FollowsDisks says that queries may need the disks in Register. Otherwise it has only those of other installations.
+	FollowsDisks bool
 	// Audit makes a change and writes it to the audit log.
 	Audit func(context.Context, ringapi.Audit, func(*ringapi.Audit) error) error
 
@@ -96,7 +98,7 @@ func (p *Node) Serve(routes *server.Router) {
 				r.RequestFlush()
 			}
 		}
-		if req.Forget != nil && p.Register != nil {
+		if req.Forget != nil && p.FollowsDisks {
 			err = errors.Join(err, p.forgetDisks(&req))
 		} else if req.Act != nil {
 			err = errors.New("this process keeps no records of disks")
@@ -178,12 +180,12 @@ func (p *Node) describeNode(settings string, leases []ringapi.Lease) ringapi.Nod
 // followsReplicas reports whether this process knows of the absent disks in all rings.
 func (p *Node) followsReplicas() bool {
 	v := p.Rings.ReplicaView()
-	return p.Register != nil && v.Ingesters != nil && v.LiveStores != nil
+	return p.FollowsDisks && v.Ingesters != nil && v.LiveStores != nil
 }
 
 // AbsentReplicas returns the disks whose spans queries cannot read.
 func (p *Node) AbsentReplicas() []ringapi.Absence {
-	if p.Register == nil {
+	if !p.FollowsDisks {
 		return nil
 	}
 	return p.Register.Absent()

@@ -16,8 +16,10 @@ import (
 // records of disks can make its results right in time.
 func onBucket(t *testing.T, bucket, name, more string) *node {
 	t.Helper()
-	yaml := fmt.Sprintf("instance: {id: %s}\nstorage: {trace: {local: {path: %q}}}\n%s", name, bucket, more)
+	yaml := fmt.Sprintf("storage: {trace: {local: {path: %q}}}\n%s", bucket, more)
 	n := single(t, t.TempDir(), yaml)
+	n.name = name
+	n.args = append(n.args, "--instance.id", name)
 	n.launch()
 	return n.ready()
 }

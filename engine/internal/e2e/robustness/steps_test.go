@@ -46,6 +46,7 @@ var stepKinds = map[string]func(*world, step){
 	"restart":    (*world).restart,      // NODE…: restarts each node in turn, when can-stop allows that
 	"replace":    (*world).replace,      // NODE…: the same onto empty disks, if each span has three copies
 	"roll":       (*world).roll,         // NODE… [OPTION]: replaces nodes by successors with other names; see there
+	"rename":     (*world).rename,       // NODE: a node that is down returns with its disk under another name
 	"drain":      (*world).drain,        // NODE: drains an ingester, and removes it with its disk
 	"forget":     (*world).forget,       // NODE: removes a node that is not running from all rings
 	"give-up":    (*world).giveUp,       // accepts the losses that tempod names, if all members run

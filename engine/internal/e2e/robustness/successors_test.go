@@ -65,6 +65,18 @@ func (w *world) roll(s step) {
 	}
 }
 
+// rename takes the step "rename NODE": a node that is down returns with its disk, but with another name and address.
+func (w *world) rename(s step) {
+	for _, old := range w.named(s, down) {
+		next := w.addSuccessor(old)
+		next.disk = old.disk
+		old.disk = nil
+		old.lingers = true
+		w.setCondition(old, retired)
+		w.launch(next)
+	}
+}
+
 func (w *world) retireLeavers(nodes []*node) {
 	w.awaitExit(nodes)
 	w.removeSafely(nodes)

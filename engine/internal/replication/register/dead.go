@@ -13,8 +13,8 @@ import (
 const successorWait = 15 * time.Minute
 
 // IsDispensable reports whether an entry whose heartbeat has timed out may be removed without an operator, because it
-// only counts against the quorums. Its replica has stopped in good order, has been out of its ring, or has died while
-// other replicas have a copy of each of its spans.
+// only counts against the quorums. Its replica has stopped in good order, has been out of its ring, runs under
+// another name, or has died while other replicas have a copy of each of its spans.
 //
 // The removal gives up nothing. The record of a dead disk counts until the members have copied its spans, which they
 // begin when the entry is gone.
@@ -31,22 +31,34 @@ func (r *Register) IsDispensable(i ring.Instance) bool {
 	case rec.Ring != ringapi.HeldByIngesters, v.Ingesters == nil:
 		return false
 	}
+	disks := r.look(v)
+	if rec.serves && rec.Instance != i.ID {
+		return true
+	}
 	isSilent := time.Since(rec.heardAt) > v.Ingesters.Config().HeartbeatTimeout // otherwise only its gossip fails
-	unheard := slices.DeleteFunc(r.look(v), func(d census.Disk) bool { return d.Serves || !mayHold(&d.Holder) })
-	return isSilent && canDoWithout(v.Ingesters, &i) && !ringapi.HolderIsNeeded(&rec.Holder, census.Holders(unheard))
+	isOver := r.succeeds(rec) || time.Since(time.Unix(i.Timestamp, 0)) > successorWait
+	unheard := slices.DeleteFunc(disks, func(d census.Disk) bool { return d.Serves || !mayHold(&d.Holder) })
+	isNeeded := ringapi.HolderIsNeeded(&rec.Holder, census.Holders(unheard))
+	return isSilent && isOver && !isNeeded && canDoWithout(v.Ingesters, i.Zone)
 }
 
-// canDoWithout reports whether a ring keeps all its copies and zones without a dead instance, and has either got a
-// successor or waited long enough.
-func canDoWithout(members *ring.Ring, dead *ring.Instance) bool {
+// succeeds reports whether this process has a new disk in the ring and the zone of a dead one, and has come too late to
+// hear from it. The caller holds mu.
+func (r *Register) succeeds(dead *record) bool {
+	for _, o := range r.owners {
+		if h := &o.cfg.Holder; o.id.isNew && h.Ring == dead.Ring && h.Zone == dead.Zone {
+			return dead.heardAt.IsZero()
+		}
+	}
+	return false
+}
+
+// canDoWithout reports whether a ring has a healthy instance for each copy of a span, and one in a zone.
+func canDoWithout(members *ring.Ring, zone string) bool {
 	now := time.Now()
 	healthy := slices.DeleteFunc(slices.Clone(members.Undrained().Instances()), func(i ring.Instance) bool {
 		return i.State != ring.Active || !isHealthy(members, &i, now)
 	})
-	hasWaited := now.Sub(time.Unix(dead.Timestamp, 0)) > successorWait
-	takesOver := func(i ring.Instance) bool {
-		isSuccessor := i.RegisteredTimestamp >= dead.Timestamp
-		return i.Zone == dead.Zone && (isSuccessor || hasWaited)
-	}
-	return len(healthy) >= members.Config().ReplicationFactor && slices.ContainsFunc(healthy, takesOver)
+	keepsZone := slices.ContainsFunc(healthy, func(i ring.Instance) bool { return i.Zone == zone })
+	return keepsZone && len(healthy) >= members.Config().ReplicationFactor
 }

@@ -78,8 +78,12 @@ func (r *Register) Elsewhere(ctx context.Context, from, to time.Time) (gaps []ga
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, rec := range r.records {
-		if r.mayBeUnlisted(rec) && r.isForeign(rec) && !isOutside(rec.Holder) {
-			age := rec.uploadAge()
+		age := rec.uploadAge()
+		if rec.State == ringapi.HolderHolds { // the range of a single process leaves out what it has just uploaded
+			age = max(time.Since(rec.learnedAt), 1)
+		}
+		mayHaveUploaded := rec.State == ringapi.HolderUploaded || rec.Ring == heldAlone
+		if mayHaveUploaded && age < r.cfg.Listed && r.isForeign(rec) {
 			maxListAge = min(age, cmp.Or(maxListAge, age))
 		}
 	}

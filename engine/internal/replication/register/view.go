@@ -126,12 +126,8 @@ func (r *Register) learnPublished(rings map[string]*ring.Ring) map[string]*ring.
 
 // counts reports whether a record belongs to this installation, and a query may lack spans without its disk.
 func (r *Register) counts(rec *record) bool {
-	return !r.isForeign(rec) && (mayHold(&rec.Holder) || r.mayBeUnlisted(rec))
-}
-
-// mayBeUnlisted reports whether a disk has uploaded its spans so lately that a list of blocks may lack them.
-func (r *Register) mayBeUnlisted(rec *record) bool {
-	return rec.State == ringapi.HolderUploaded && rec.uploadAge() < r.cfg.Listed
+	mayBeUnlisted := rec.State == ringapi.HolderUploaded && rec.uploadAge() < r.cfg.Listed
+	return !r.isForeign(rec) && (mayHold(&rec.Holder) || mayBeUnlisted)
 }
 
 // responds reports whether the process of a disk has answered a call just now.
