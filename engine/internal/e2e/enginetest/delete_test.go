@@ -209,6 +209,8 @@ func TestPinnedTraceOutlivesItsBlock(t *testing.T) {
 	if err := os.RemoveAll(filepath.Join(dir, "wal")); err != nil { // with the replica's copy of the block
 		t.Fatal(err)
 	}
+	// On the new disk, the process is another installation, so the claim of the old one would keep all blocks.
+	must(t, os.RemoveAll(filepath.Join(dir, "blocks", "~workers")))
 	n = single(t, dir, busy+withAdminToken(t, "")+"overrides: {defaults: {compaction: {max_stored_bytes: 1}}}")
 	n.launch()
 	until(t, "only the pinned trace is left", func() error {

@@ -67,8 +67,8 @@ storage:
 		return nil
 	})
 	recent := newTraffic(t, func() string { return n.addr("otlp-http") }, "", "recent")
-	// The process must neither have the block open nor on its disk.
-	n.kill()
+	// The process must neither have the block open nor on its disk. After a kill, that disk would count as lost.
+	n.stop()
 	if err := os.RemoveAll(filepath.Join(dir, "wal")); err != nil {
 		t.Fatal(err)
 	}
