@@ -18,7 +18,7 @@ import (
 // operator has named is joined only with that proof. A seed is joined unless there is proof of the opposite, because a
 // cluster must be able to start while its storage fails.
 
-// storageVerdict says whether another node uses the storage of this node.
+// storageVerdict holds the result of comparing the storage of another node with the storage of this node.
 type storageVerdict int
 
 const (

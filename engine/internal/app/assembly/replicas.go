@@ -201,11 +201,12 @@ func (e *Engine) keepRecord(name string, instance *membership.Instance, r *repli
 
 // keepSingleRecord is keepRecord for a process that is no part of a cluster. Its replicas share one record.
 func (e *Engine) keepSingleRecord(name string, r *replica.Replica) {
+	dir := filepath.Join(e.cfg.Storage.Trace.WAL.Path, name)
 	if e.single == nil {
-		e.single = e.register.KeepSingle(e.cfg.Instance.ID, filepath.Join(e.cfg.Storage.Trace.WAL.Path, name))
+		e.single = e.register.KeepSingle(e.cfg.Instance.ID, dir)
 		e.life.Add("record of the disk", e.single.Run)
 	}
-	e.single.Add(r.Store())
+	e.single.Add(r.Store(), dir)
 	r.SetRecord(e.single)
 }
 

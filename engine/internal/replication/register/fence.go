@@ -121,6 +121,7 @@ func (o *Own) fence(ctx context.Context) {
 	if now := &o.record; isFenced && now.Disk == h.Disk && ringapi.HolderIsOpen(now) &&
 		ringapi.SpreadOf(&h).Has(ringapi.SpreadOf(now)) {
 		o.fenced, o.isWitness, o.failures = ringapi.SpreadOf(&h), o.isWitness || isMajority, 0
+		o.hasMet = o.hasMet || isMajority
 		r.announce()
 	}
 }

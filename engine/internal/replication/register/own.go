@@ -67,6 +67,7 @@ type Own struct {
 	// query knows that the disk is open.
 	fenced    ringapi.Spread
 	isWitness bool // under this ID, most witnesses have noted its record, or it has needed none
+	hasMet    bool // most witnesses have noted a record of this process
 	failures  int  // attempts to fence the record that have failed in a row
 
 	spread   ringapi.Spread // of the ring, at the last update
@@ -252,6 +253,7 @@ func (o *Own) update() {
 	h := o.lastRecord()
 	o.hasSpans = !pushed.isEmpty()
 	o.isApart = o.staysApart(v)
+	o.isWitness = o.isWitness && !o.isApart // it may have needed no record before it could read the bucket
 	switch {
 	case isDone, o.isApart:
 		h = o.empty()
@@ -293,7 +295,8 @@ func (o *Own) update() {
 // that cluster. The first push opens the record. It cannot be overlooked, because without a majority, a fence needs
 // the bucket. The caller holds mu.
 func (o *Own) staysApart(v View) bool {
-	if !o.isJoining() || o.arrivals > 0 || o.hasSpans || o.cfg.FromKafka != nil {
+	isUsed := o.arrivals > 0 || o.hasSpans || o.cfg.FromKafka != nil
+	if !o.id.isNew || o.hasMet || isUsed {
 		return false
 	}
 	absent, _ := o.absentPartners(v)

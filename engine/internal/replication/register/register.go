@@ -181,7 +181,7 @@ func (r *Register) isUsed() bool {
 
 // isOwn reports whether this process keeps the record of a disk. The caller holds mu.
 func (r *Register) isOwn(disk string) bool {
-	return r.owners[disk] != nil || (r.single != nil && r.single.id.disk == disk)
+	return r.owners[disk] != nil || (r.single != nil && r.single.has(disk))
 }
 
 // IsBlind reports whether this process has neither read the bucket nor learned of a disk that has stored spans.

@@ -3,6 +3,7 @@ package register
 import (
 	"cmp"
 	"context"
+	"slices"
 	"time"
 
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
@@ -21,6 +22,7 @@ type Single struct {
 	r        *Register
 	instance string
 	stores   []Store
+	disks    []string // under which its replicas have kept records of their own, as members of a cluster
 	wake     chan struct{}
 
 	id          identity
@@ -41,8 +43,19 @@ func (r *Register) KeepSingle(instance, dir string) *Single {
 	return s
 }
 
-// Add adds the spans of a replica to the record. Call it before Run.
-func (s *Single) Add(store Store) { s.stores = append(s.stores, store) }
+// Add adds the spans of a replica with its directory to the record. Call it before Run.
+func (s *Single) Add(store Store, dir string) {
+	disk := loadIdentity(dir).disk
+	s.r.mu.Lock()
+	defer s.r.mu.Unlock()
+	s.stores = append(s.stores, store)
+	if disk != "" && disk != s.id.disk {
+		s.disks = append(s.disks, disk)
+	}
+}
+
+// has reports whether an ID belongs to the disk of this process. The caller holds mu.
+func (s *Single) has(disk string) bool { return disk == s.id.disk || slices.Contains(s.disks, disk) }
 
 // Disk returns the ID of the disk.
 func (s *Single) Disk() string {
@@ -117,6 +130,13 @@ func (s *Single) update() (isNews bool) {
 		s.change(h)
 	}
 	s.isAnnounced = false
+	for _, disk := range s.disks {
+		if rec := r.records[disk]; rec != nil && rec.State == ringapi.HolderHolds && !rec.InKafka {
+			earlier := rec.Holder
+			earlier.UploadedAt = time.Now().UTC()
+			r.close(earlier, ringapi.HolderUploaded)
+		}
+	}
 	r.announce() // for a push whose spans were uploaded at once
 	return false
 }

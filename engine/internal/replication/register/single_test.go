@@ -22,7 +22,7 @@ func (c *cluster) startSingle(id string) *process {
 		Listed: 6 * time.Minute, Retention: func() time.Duration { return time.Hour },
 	}, slog.New(slog.DiscardHandler))
 	s := p.KeepSingle(id, dir)
-	s.Add(p)
+	s.Add(p, dir)
 	ctx, stop := context.WithCancel(context.Background())
 	var wg sync.WaitGroup
 	wg.Go(func() { _ = s.Run(ctx) })
