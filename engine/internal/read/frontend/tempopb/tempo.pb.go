@@ -5,7 +5,7 @@
 // source: tempo.proto
 
 // The responses of Tempo's query API, as Grafana and Tempo's own clients decode them: JSON over HTTP and messages of
-// the streaming service. Those clients refuse fields they do not know, so none may be added here.
+// the streaming service. Those clients refuse fields they do not know, so add only those that Tempo has.
 //
 // Generate with: protoc -I . -I OPENTELEMETRY_PROTO --go_out=. --go-grpc_out=. --go_opt=paths=source_relative
 // --go-grpc_opt=paths=source_relative tempo.proto
