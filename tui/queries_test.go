@@ -45,12 +45,14 @@ func (f *fakeQueries) CancelQuery(_ context.Context, _, id, reason string) (*tra
 
 func TestCancelsQueries(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		source, cluster := scriptSource("traces"), &fakeQueries{running: []traceapi.Query{
+		source := scriptSource("traces")
+		cluster := &fakeQueries{running: []traceapi.Query{
 			{ID: "q1", Tenant: "batch", Text: "{ .first }"},
 			{ID: "q2", Tenant: "batch", Text: "{ .second }", Form: "{ .second }"},
 			{ID: "q3", Tenant: "shop", Text: "{ .innocent }"}, {ID: "q4", Tenant: "batch", Text: "{ .fourth }"},
 		}}
-		source.about.Traces, source.about.Tenant = cluster, "shop" // its tenant hides no query of another
+		source.about.Traces = cluster
+		source.about.Tenant = "shop" // its tenant hides no query of another
 		d := drive(source, Options{})
 		defer d.end()
 		d.press("Q")

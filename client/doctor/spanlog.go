@@ -79,7 +79,8 @@ func kafkaUnavailable(p *diagnosis, r Rule) {
 
 // kafkaPartitionMissing compares Tempo's partition ring with its topic. tempod checks its topic by itself.
 func kafkaPartitionMissing(p *diagnosis, r Rule, v *model.Snapshot, of *model.PartitionRing) {
-	l, described := p.options.SpanLog, product.Named(v.Probes().Product()) // the keys alone also fit tempod
+	l := p.options.SpanLog
+	described := product.Named(v.Probes().Product()) // the keys alone also fit tempod
 	writesToKafka := described.Partitions(of.Key).BlockBuilders && !described.Native && v.Probes().Product() != ""
 	if l == nil || l.FromMetrics || !writesToKafka {
 		return

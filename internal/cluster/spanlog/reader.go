@@ -65,7 +65,7 @@ func (c *Client) Read(partition int32, from int64) (*Reader, error) {
 // consume returns a Kafka client that reads a partition from an offset.
 //
 // By default, the client steps back whenever a broker cannot confirm its position, for example after a change of the
-// leader. That would look like a loss, so the client must stay where it is. It then reports only what brokers have said.
+// leader. That would look like a loss, so the client must stay where it is. It then reports only what brokers say.
 func (c *Client) consume(partition int32, from int64) (*kgo.Client, error) {
 	kafka, err := kgo.NewClient(append(c.options[:len(c.options):len(c.options)],
 		kgo.ConsumePartitions(map[string]map[int32]kgo.Offset{c.cfg.Topic: {partition: kgo.NewOffset().At(from)}}),

@@ -82,7 +82,8 @@ func (r *jsonReader) countUnread(key string, from int) {
 // shortLinkID appends the value of a field if it is an ID of a link without its leading zeros, as Grafana saves it.
 // Otherwise it reads nothing.
 func (r *jsonReader) shortLinkID(info *fieldInfo) bool {
-	const traceID, spanID = 1, 2
+	const traceID = 1
+	const spanID = 2
 	size := len(ID{})
 	switch {
 	case r.skipped == nil:

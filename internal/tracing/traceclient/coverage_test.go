@@ -60,7 +60,8 @@ func TestSlicesCoverWhatIsStored(t *testing.T) {
 }
 
 func TestConditionsOnWholeTracesAreNotSlicedSilently(t *testing.T) {
-	const day, whole = 24 * 60 * 60, `{ name = "order" } >> { name = "ship" }`
+	const day = 24 * 60 * 60
+	const whole = `{ name = "order" } >> { name = "ship" }`
 	now := time.Unix(20_000*day, 0)
 	for _, c := range []struct {
 		query      string
