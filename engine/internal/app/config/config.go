@@ -290,7 +290,7 @@ type WorkerConfig struct {
 		// MinFreePercent keeps this share of the disk of a local bucket free, by deleting the oldest blocks before their
 		// retention ends. 0: off, and a full disk refuses spans.
 		MinFreePercent float64 `yaml:"min_free_disk_percent"`
-		// RemoveCopiesAfter is the time without new spans after which the blocks of a window are settled. 0: about 50
+		// RemoveCopiesAfter is the time without new spans after which the blocks of a window are settled. 0: about 25
 		// minutes. The key compaction_settle has no effect on this time.
 		RemoveCopiesAfter time.Duration `yaml:"remove_copies_after"`
 	} `yaml:"compaction"`
