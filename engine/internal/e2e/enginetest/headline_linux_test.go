@@ -26,7 +26,6 @@ import (
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/testing/await"
-	"github.com/ringctl/ringctl/internal/testing/testsize"
 	"github.com/ringctl/ringctl/tui"
 	"github.com/ringctl/ringctl/tui/viewmodel"
 )
@@ -109,13 +108,6 @@ func groupOf(name string) int {
 	return 50000 + slices.IndexFunc(outageLayout, func(l [3]string) bool { return l[1] == name })
 }
 
-func TestHeadlineAgreesWithClients(t *testing.T) {
-	testsize.OnlyLong(t)
-	t.Parallel()
-	c := startOutageCluster(t, false)
-	checkOutages(t, c, killed, ofProcesses("query-frontend"), ofProcesses("ingester-a", "ingester-b"))
-}
-
 // inOwnNetwork reports whether the test runs in a network of its own, in which it may drop packets. If the test does
 // not, inOwnNetwork runs it in one. RINGCTL_TEST_OUTAGES selects subtests.
 func inOwnNetwork(t *testing.T) bool {
@@ -143,7 +135,8 @@ func TestHeadlineInSomeOutages(t *testing.T) {
 		return
 	}
 	c := startOutageCluster(t, true)
-	checkOutages(t, c, killed, ofProcesses("distributor"), ofProcesses("backend-worker"), ofZone("b"))
+	checkOutages(t, c, killed, ofProcesses("distributor"), ofProcesses("backend-worker"), ofZone("b"),
+		ofProcesses("ingester-a", "ingester-b"))
 	checkOutages(t, c, paused, ofProcesses("ingester-a"), ofProcesses("query-frontend"))
 	checkOutages(t, c, cutOff, ofProcesses("querier-2"), ofProcesses("live-store-a-0", "live-store-b-0"))
 }
@@ -175,11 +168,11 @@ func startOutageCluster(t *testing.T, ownGroups bool) *cluster {
 	return c
 }
 
-// checkOutage applies a fault to a healthy cluster, and compares all faces with each other and with the clients. It
-// takes a few readings, which end long before the heartbeat timeout, and logs the time until one is right.
-func checkOutage(t *testing.T, c *cluster, f fault, o outage) (err error) {
+// checkOutage applies a fault to a healthy cluster, and compares all faces with each other and with the clients. The
+// first reading must be right, because it rests on probes and not on timeouts of the cluster. A process that misses the
+// deadline of a probe is in an outage too, so other tests must leave the processors to this one.
+func checkOutage(t *testing.T, c *cluster, f fault, o outage) error {
 	t.Helper()
-	const readings = 3
 	spared := c.nodes[slices.IndexFunc(c.nodes, func(n *node) bool { return !slices.Contains(o.victims, n.name) })]
 	w := newWatchers(t, c, spared)
 	defer w.stop()
@@ -190,18 +183,13 @@ func checkOutage(t *testing.T, c *cluster, f fault, o outage) (err error) {
 	for _, name := range o.victims {
 		defer f(c, c.node(name))()
 	}
-	for n := range readings {
-		var h model.Headline
-		if h, err = w.check(t.Context(), o); err == nil {
-			t.Logf("%s: reading %d, after %.1f s: %s", strings.Join(o.victims, ", "), n+1, time.Since(began).Seconds(), h)
-			return nil
-		}
-		t.Logf("%s: reading %d: %v", strings.Join(o.victims, ", "), n+1, err)
-		if errors.Is(err, errFalseWork) {
-			break
-		}
+	victims := strings.Join(o.victims, ", ")
+	h, err := w.check(t.Context(), o)
+	if err != nil {
+		return fmt.Errorf("%s: %w", victims, err)
 	}
-	return fmt.Errorf("%s: %w", strings.Join(o.victims, ", "), err)
+	t.Logf("%s, after %.1f s: %s", victims, time.Since(began).Seconds(), h)
+	return nil
 }
 
 // checkOutages reports the failures together at the end, where a log that is cut short still has them.
