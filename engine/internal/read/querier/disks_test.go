@@ -74,7 +74,7 @@ func TestTheDisksThatASearchNeeds(t *testing.T) {
 		"one member fails":                {failed: "a"},
 		"two members fail":                {failed: "ab", want: "do not respond: a, b; see: ringctl status"},
 		"one disk is absent":              {disks: []census.Disk{diskOf(0xd, "", 2)}},
-		"and a member fails":              {disks: []census.Disk{diskOf(0xd, "", 2)}, failed: "a", want: "--everywhere d\n"},
+		"and a member fails":              {disks: []census.Disk{diskOf(0xd, "", 2)}, failed: "a", want: "--everywhere d --force\n"},
 		"in the same zone":                {zoneAware: true, disks: []census.Disk{diskOf(0xd, "a", 2)}, failed: "a"},
 		"in another zone":                 {zoneAware: true, disks: []census.Disk{diskOf(0xd, "b", 2)}, failed: "a", want: "absent"},
 		"a member with single copies":     {disks: []census.Disk{diskOf(0xa, "", 1)}, failed: "a", want: "do not respond: a;"},
