@@ -23,7 +23,7 @@ type Entry struct {
 	Closes  bool   // the section ends with this record, which has no spans
 	// Missing is the number of records before this one that Kafka no longer has. Unless it is 0, the section before has
 	// ended early. It is negative if a broker has said that the log has lost its end. The entry is then no record, and
-	// the last one of its reader: Offset is where Kafka begins to use the offsets again.
+	// the reader returns no other entry after it. Kafka uses the offsets from Offset on again.
 	Missing int64
 	Behind  int64 // records that follow in the partition; only a Group knows
 }
