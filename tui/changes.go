@@ -71,8 +71,23 @@ func (c *changes) open(ch screen.Change, scene *viewmodel.Scene) tea.Cmd {
 			return nil
 		}
 	}
-	c.dialog, c.id = screen.NewDialog(ch), c.requests.next()
+	c.dialog = screen.NewDialog(ch)
 	c.dialog.Flags, c.dialog.RingName, c.dialog.Scene = c.source.About().Flags, scene.RingName(ch.Ring), scene
+	return c.check()
+}
+
+// checkAgainIfDue repeats the checks of a change that was too early, once its wait is over.
+func (c *changes) checkAgainIfDue(now time.Time) tea.Cmd {
+	if c.dialog == nil || !c.dialog.RestartIfDue(now) {
+		return nil
+	}
+	return c.check()
+}
+
+// check runs the checks of the open dialog.
+func (c *changes) check() tea.Cmd {
+	c.id = c.requests.next()
+	ch := c.dialog.Change
 	id, parent, src, timeout := c.id, c.ctx, c.source, c.timeout
 	check := func() tea.Msg {
 		ctx, cancel := context.WithTimeout(parent, timeout)

@@ -117,7 +117,7 @@ func (m *Model) route(msg tea.Msg) tea.Cmd {
 	case tea.MouseClickMsg:
 		return m.onClick(msg)
 	case tickMsg:
-		return tea.Batch(tick(), s.timeline.tick())
+		return tea.Batch(tick(), s.timeline.tick(), s.changes.checkAgainIfDue(m.now))
 	case snapshotMsg:
 		return s.onSnapshot(msg, m.now)
 	case recallMsg:

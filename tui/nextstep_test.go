@@ -21,3 +21,17 @@ func TestOnlyAnEarlyForgetCanBeForced(t *testing.T) {
 		}
 	}
 }
+
+// TestAnEarlyForgetIsCheckedAgain checks that nobody has to force, or to reopen the dialog, once the wait is over.
+func TestAnEarlyForgetIsCheckedAgain(t *testing.T) {
+	until := time.Now()
+	d := screen.NewDialog(screen.NewChange(client.Forget, "collectors/ring", "ingester-1"))
+	d.SetPlan(&client.Plan{Action: client.Forget, Confirm: "ingester-1", Steps: []client.Step{{ID: "ingester-1"}},
+		Checks: []client.Check{{Name: "heartbeat", Level: client.Refuse, Until: until}}}, nil)
+	if d.RestartIfDue(until.Add(-time.Second)) {
+		t.Error("the checks are repeated before the end of the wait")
+	}
+	if !d.RestartIfDue(until) || d.Phase() != screen.Checking || d.Phrase() != "" {
+		t.Errorf("got phase %d and the phrase %q after the wait, want new checks", d.Phase(), d.Phrase())
+	}
+}

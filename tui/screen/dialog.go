@@ -100,11 +100,21 @@ func (d *Dialog) countdown(t *widget.Theme, w int, now time.Time) []line {
 	if until.IsZero() {
 		return nil
 	}
-	text := "The wait is over. Press Esc and ask again, and no force is needed."
-	if left := until.Sub(now); left > 0 {
-		text = "Too early: no force is needed in " + age(left) + "."
-	}
+	text := "Too early: no force is needed in " + age(max(until.Sub(now), 0)) + "."
 	return append([]line{nil}, wrapped(t.Warn, "", t.Warn, text, w)...)
+}
+
+// RestartIfDue returns to the checks when the countdown of an early change has ended, and reports whether it did.
+// What was typed is dropped, because it confirmed a forced change.
+func (d *Dialog) RestartIfDue(now time.Time) bool {
+	if d.phase != Asking {
+		return false
+	}
+	if until := RefusedUntil(d.plan); until.IsZero() || now.Before(until) {
+		return false
+	}
+	*d = Dialog{Flags: d.Flags, RingName: d.RingName, Scene: d.Scene, Change: d.Change, reason: d.reason}
+	return true
 }
 
 // SetProgress shows the progress of the change.
