@@ -16,6 +16,10 @@ func (m *Model) onKey(key, text string) tea.Cmd {
 	switch {
 	case key == "ctrl+c":
 		return m.quit()
+	case key == "ctrl+z":
+		return tea.Suspend
+	case key == "ctrl+l":
+		return tea.ClearScreen
 	case m.tooSmall():
 		if key == "q" && s.changes.dialog == nil {
 			return m.quit()

@@ -12,6 +12,9 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/colorprofile"
+	"golang.org/x/term"
+
+	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
 // Options configure the dashboard. Only Source is required.
@@ -65,8 +68,8 @@ func (o Options) withDefaults() Options {
 	return o
 }
 
-// Run shows the dashboard until the user quits, ctx ends, or the process gets SIGINT or SIGTERM. None of these is an
-// error.
+// Run shows the dashboard until the user quits, ctx ends, the terminal closes, or the process gets SIGINT or SIGTERM.
+// None of these is an error.
 func Run(ctx context.Context, o Options) error {
 	if o.Source == nil {
 		return errors.New("start dashboard: no source")
@@ -74,6 +77,7 @@ func Run(ctx context.Context, o Options) error {
 	// The signal handler of bubbletea blocks forever if the same signal has already ended ctx.
 	ctx, cancel := signal.NotifyContext(ctx, os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(ctx, cancel) // so that a second signal can end the process
+	go watchTerminal(ctx, o.In, cancel)
 	m := New(ctx, o)
 	options := []tea.ProgramOption{tea.WithContext(ctx), tea.WithoutSignalHandler(), tea.WithFPS(framesPerSecond)}
 	if o.In != nil {
@@ -96,4 +100,25 @@ func Run(ctx context.Context, o Options) error {
 		return fmt.Errorf("run dashboard: %w", err)
 	}
 	return nil
+}
+
+// watchTerminal calls onClose when the terminal of the input has closed. SIGHUP is not enough for that, because
+// wrappers such as sudo su may not pass it on.
+func watchTerminal(ctx context.Context, in io.Reader, onClose func()) {
+	if in == nil {
+		in = os.Stdin
+	}
+	file, isFile := in.(*os.File)
+	if !isFile {
+		return
+	}
+	descriptor := int(file.Fd())
+	if !term.IsTerminal(descriptor) {
+		return
+	}
+	for clock.Sleep(ctx, time.Second) == nil {
+		if !term.IsTerminal(descriptor) {
+			onClose()
+		}
+	}
 }

@@ -80,7 +80,8 @@ func (o *demoOptions) dashboard(ctx context.Context, c *demo.Cluster) error {
 	cluster.OpenTraces = func(context.Context) (*traceclient.Client, error) {
 		return traceclient.New(traceclient.Config{URLs: []string{c.API}}), nil
 	}
-	return topWith(ctx, command.Top{Cluster: cluster, Color: o.env.Getenv("NO_COLOR") == "", ASCII: o.env.Getenv("RINGCTL_ASCII") != "", Mouse: true,
+	return topWith(ctx, command.Top{Cluster: cluster, Color: o.env.Getenv("NO_COLOR") == "",
+		ASCII: cli.NeedsASCII(o.env.Getenv), Mouse: true,
 		In: o.env.Stdin, Out: o.env.Stdout}, c)
 }
 

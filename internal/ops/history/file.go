@@ -29,7 +29,11 @@ func convertToUTF8(path string) error {
 	if err != nil || plain {
 		return err
 	}
-	text, err := textfile.Read(path)
+	encoded, err := os.ReadFile(path)
+	if err != nil {
+		return err
+	}
+	text, err := io.ReadAll(textfile.NewReader(bytes.NewReader(encoded)))
 	if err != nil {
 		return err
 	}

@@ -6,6 +6,7 @@
 package textfile
 
 import (
+	"fmt"
 	"io"
 	"os"
 
@@ -18,12 +19,19 @@ func NewReader(r io.Reader) io.Reader {
 	return transform.NewReader(r, unicode.BOMOverride(transform.Nop))
 }
 
-// Read returns the text of a file. Its errors are those of [os.ReadFile].
+// maxBytes is far more than any file of settings or secrets has. It stops the reading of a device such as /dev/zero.
+const maxBytes = 64 << 20
+
+// Read returns the text of a file of at most 64 MiB. Its other errors are those of [os.ReadFile].
 func Read(path string) ([]byte, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return nil, err
 	}
 	defer f.Close() //nolint:errcheck // it is only read
-	return io.ReadAll(NewReader(f))
+	text, err := io.ReadAll(io.LimitReader(NewReader(f), maxBytes+1))
+	if len(text) > maxBytes {
+		return nil, fmt.Errorf("read %s: the file is larger than %d MiB", path, maxBytes>>20)
+	}
+	return text, err
 }

@@ -63,7 +63,7 @@ func Open(ctx context.Context, c Config) (*Terminal, error) {
 		c.Width, c.Height = 130, 36
 	}
 	args := []string{"new-session", "-d", "-x", strconv.Itoa(c.Width), "-y", strconv.Itoa(c.Height),
-		"env", "-u", "TMUX", "-u", "TMUX_PANE", "TERM=xterm-256color", "COLORTERM=truecolor"}
+		"env", "-u", "TMUX", "-u", "TMUX_PANE", "TERM=xterm-256color", "COLORTERM=truecolor", "LC_ALL=C.UTF-8"}
 	args = append(append(args, c.Env...), "sh", "-c", runScript, filepath.Join(dir, exitFile))
 	if _, err := t.tmux(ctx, append(args, c.Args...)...); err != nil {
 		return nil, errors.Join(err, os.RemoveAll(dir))

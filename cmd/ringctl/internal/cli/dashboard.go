@@ -47,6 +47,6 @@ type Cluster struct {
 
 // Dashboard returns the settings that every dashboard shares.
 func (f *Factory) Dashboard() Top {
-	return Top{Color: f.Out.ColorStdout(), ASCII: f.Env.Getenv("RINGCTL_ASCII") != "", Mouse: true, In: f.Env.Stdin,
+	return Top{Color: f.Out.ColorStdout(), ASCII: NeedsASCII(f.Env.Getenv), Mouse: true, In: f.Env.Stdin,
 		Out: Direct(f.Env.Stdout)}
 }

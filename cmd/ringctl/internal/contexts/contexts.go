@@ -3,6 +3,8 @@ package contexts
 
 import (
 	"cmp"
+	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -154,6 +156,9 @@ the current one.`,
 				if !changed {
 					return cli.UsageError("nothing to change in context %s: pass --seeds, --http, --kube or another setting", args[0])
 				}
+				if err := anchorPaths(c, &x); err != nil {
+					return err
+				}
 				file.Contexts[args[0]] = x
 				file.Current = cmp.Or(file.Current, args[0])
 				return nil
@@ -163,4 +168,22 @@ the current one.`,
 	c.Flags().BoolVar(&readOnly, "read-only", false, "refuse every change through this context")
 	traces.AddFlags(c.Flags(), &settings.Traces{}, "")
 	return cli.WithRules(c, cli.Unused(cli.FormatFlags), cli.Unused("context from"))
+}
+
+// anchorPaths makes the paths that this command has given absolute, so that the context works in every directory.
+func anchorPaths(c *cobra.Command, x *settings.Context) error {
+	for flag, path := range map[string]*string{
+		"tls-ca": &x.TLS.CA, "tls-cert": &x.TLS.Cert, "tls-key": &x.TLS.Key, "tls-cluster-secret": &x.TLS.SecretFile,
+		"kafka-config": &x.KafkaConfig, "token-file": &x.Traces.TokenFile,
+	} {
+		if !c.Flags().Changed(flag) || *path == "" {
+			continue
+		}
+		absolute, err := filepath.Abs(*path)
+		if err != nil {
+			return fmt.Errorf("--%s: %w", flag, err)
+		}
+		*path = absolute
+	}
+	return nil
 }

@@ -36,7 +36,7 @@ ringctl joins the cluster as a guest if the nodes can reach this machine, and po
 switches to another saved cluster.
 
 The theme follows the terminal; t switches it, and :theme NAME selects dark, light, 16 or mono. NO_COLOR or --color never
-turn colors off. RINGCTL_ASCII=1 restricts the screen to ASCII characters.`,
+turn colors off. The screen has only ASCII with RINGCTL_ASCII=1, or if the locale does not use UTF-8.`,
 		Example: "  ringctl top\n  ringctl --context prod top --observe",
 		RunE:    func(c *cobra.Command, _ []string) error { return o.run(c.Context()) },
 	}

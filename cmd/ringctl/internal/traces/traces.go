@@ -81,7 +81,7 @@ func parseTraceIDs(args []string) (ids []trace.ID, _ error) {
 // traceLayout returns the layout of tables for the chosen format.
 func (o *Options) traceLayout() document.TraceLayout {
 	return document.TraceLayout{ForPeople: o.Out.Format.ForPeople(), Wide: o.Out.Format.Wide(),
-		ASCII: o.Env.Getenv("RINGCTL_ASCII") != ""}
+		ASCII: cli.NeedsASCII(o.Env.Getenv)}
 }
 
 // partialError returns the error that follows a partial result; nil for a complete one.
