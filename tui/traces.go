@@ -63,6 +63,7 @@ func (s *session) searchTraces(more bool, now time.Time) tea.Cmd {
 	src, tenant, search := s.about.Traces, s.screens.traces.Tenant, s.screens.traces.Start(more, now)
 	query, badQuery := explore.WithPlace(search.Query, s.screens.traces.Place())
 	search.Query, search.IsPage = query, true
+	search.NamesRootless = true
 	return func() tea.Msg {
 		if src == nil {
 			return searchMsg{id: id, err: errNoTraces}

@@ -138,6 +138,11 @@ func (t *Traces) AddArrivals(found *explore.Arrivals, err error) {
 		return
 	}
 	r := cmp.Or(t.results, &traceclient.Results{})
+	for _, corrected := range found.Corrected {
+		if i := slices.IndexFunc(r.Traces, func(s traceclient.Summary) bool { return s.ID == corrected.ID }); i >= 0 {
+			r.Traces[i] = corrected
+		}
+	}
 	slices.Reverse(found.Traces)
 	r.Traces = append(found.Traces, r.Traces...)
 	r.Traces, r.Partial, r.Missing = r.Traces[:min(len(r.Traces), maxFollowed)], found.Partial, found.Missing
@@ -369,7 +374,7 @@ func (t *Traces) rows(c widget.Canvas) {
 		cell:   func(th *widget.Theme, s row) (widget.Style, string) { return th.Text, s.Service },
 	}, {
 		column: column{title: "NAME", width: 16, grow: true, keep: always},
-		cell:   func(th *widget.Theme, s row) (widget.Style, string) { return th.Strong, s.Name },
+		cell:   func(th *widget.Theme, s row) (widget.Style, string) { return th.Strong, s.Title() },
 	}, {
 		column: column{title: "DURATION", width: 8, right: true, keep: always},
 		cell:   func(th *widget.Theme, s row) (widget.Style, string) { return th.Text, s.Duration.String() },
@@ -387,7 +392,7 @@ func (t *Traces) rows(c widget.Canvas) {
 			return th.Bad, ternary(s.Errors > 0, th.Glyph.Bad+" "+humanize.Integer(s.Errors), "")
 		},
 	}, {
-		column: column{title: "TRACE", width: ternary(c.W < 124, 8, 32), keep: 20},
+		column: column{title: "TRACE", width: ternary(c.W < 124, explore.ShortIDDigits, 32), keep: 20},
 		cell:   func(th *widget.Theme, s row) (widget.Style, string) { return th.Dim, s.ID },
 	}}.layPlain(c.W, false).drawList(c, &t.list, len(traces), func(i int) row { return &traces[i] })
 }

@@ -108,10 +108,10 @@ func (w *Waterfall) tree(c widget.Canvas) {
 		if isRun {
 			w.trace.RunTimeline(cells, i, run, w.window)
 		} else {
-			run = tracetree.Run{Label: s.Label(), Duration: s.Duration}
+			run = tracetree.Run{Label: s.Label(), Duration: s.Duration, Busy: s.Duration}
 			w.trace.Timeline(cells, i, w.folded[i], w.window)
 		}
-		line.Right(names, 0, durationWidth, ternary(s.OnPath, t.Text, t.Dim), tracetree.FormatDuration(run.Duration))
+		line.Right(names, 0, durationWidth, ternary(s.OnPath, t.Text, t.Dim), tracetree.FormatDuration(run.Busy))
 		for x, cell := range cells {
 			line.Text(barX+x, 0, ternary(s.Failed(), widget.Style{FG: t.Bad.FG}, color), g.bar[cell])
 		}

@@ -6,7 +6,6 @@ import (
 
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
 	"github.com/ringctl/ringctl/internal/tracing/traceclient"
-	"github.com/ringctl/ringctl/internal/tracing/tracetree"
 )
 
 // MatchedSpans lists the spans that a search has found, with the selected fields and then all others.
@@ -40,15 +39,7 @@ func fieldColumns(fields []string) (columns []render.Column) {
 
 func (l TraceLayout) fieldCells(s traceclient.MatchedSpan, fields []string) (cells []any) {
 	for _, name := range fields {
-		value, ok := s.Fields[name]
-		switch {
-		case ok || s.ID == "":
-		case name == "name": // like the duration, it is no attribute in a response
-			value = s.Name
-		case name == "duration":
-			value = tracetree.FormatDuration(s.Duration)
-		}
-		cells = append(cells, l.fit(value, maxNameWidth))
+		cells = append(cells, l.fit(s.Field(name), maxNameWidth))
 	}
 	return cells
 }

@@ -56,7 +56,7 @@ func MatchedTraces(r *traceclient.Results, selected []string, l TraceLayout) *re
 		d.Names = append(d.Names, s.ID)
 		took := render.Cell{Text: s.Duration.String(), Duration: time.Duration(s.Duration) * time.Millisecond}
 		row := []any{s.ID, s.Start.Format(timeLayout), took, s.Spans, errorCell(s.Errors), s.Matched, s.Services,
-			l.fit(s.Service, maxNameWidth), l.fit(s.Name, maxNameWidth)}
+			l.fit(s.Service, maxNameWidth), l.fit(s.Title(), maxNameWidth)}
 		t.Add(append(row, l.fieldCells(firstSpans[s.ID], selected)...)...)
 	}
 	return d
@@ -98,11 +98,12 @@ func Trace(tree *tracetree.Trace, l TraceLayout) *render.Document {
 		}
 		run, isRun := runs[i]
 		if !isRun {
-			run = tracetree.Run{End: i + 1, Text: s.Name, Label: s.Label(), Offset: s.Offset, Duration: s.Duration}
+			run = tracetree.Run{End: i + 1, Text: s.Name, Label: s.Label(), Offset: s.Offset, Duration: s.Duration,
+				Busy: s.Duration}
 		}
 		next = run.End
 		row := []any{l.spanName(s, run), l.fit(s.Service, maxNameWidth/2), durationCell(s.Offset),
-			durationCell(run.Duration), durationCell(s.Critical), s.Kind, s.ID, s.ParentID}
+			durationCell(run.Busy), durationCell(s.Critical), s.Kind, s.ID, s.ParentID}
 		status := l.status(s)
 		if l.ForPeople {
 			row = append(row, l.timeline(tree, i, run))
@@ -141,6 +142,8 @@ func (l TraceLayout) spanName(s *tracetree.Span, row tracetree.Run) string {
 
 func (l TraceLayout) status(s *tracetree.Span) render.Cell {
 	switch {
+	case s.UnmarkedFailure() != "":
+		return render.Cell{Text: s.UnmarkedFailure(), Tone: render.Bad}
 	case s.Failed() && s.StatusMessage != "":
 		return render.Cell{Text: "error: " + l.fit(tracetree.Line(s.StatusMessage), maxNameWidth), Tone: render.Bad}
 	case s.Failed():

@@ -73,6 +73,19 @@ func ParseTime(text string, now time.Time) (time.Time, error) {
 	return time.Time{}, errors.New("use a time such as 2026-01-02T15:04:05Z or 15:04, or an age such as 2h or 7d")
 }
 
+// EndAfter corrects the end of a range, which [ParseTime] has read from text. At 15:17, the text 15:45 alone means
+// yesterday, but in a range from 15:00 it means today.
+func EndAfter(start, end time.Time, text string, now time.Time) time.Time {
+	if start.Before(end) {
+		return end
+	}
+	today, isClock := parseDate(now.Format("2006-01-02 ")+strings.TrimSpace(text), now.Location())
+	if isClock && strings.Contains(text, ":") && today.After(start) {
+		return today
+	}
+	return end
+}
+
 // moments returns the times that a valid text stands for: two or none in the hour that a change of the clocks repeats
 // or skips.
 func moments(text string, local *time.Location) (all []time.Time) {

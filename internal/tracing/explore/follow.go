@@ -39,7 +39,24 @@ type FollowRequest struct {
 type Arrivals struct {
 	Coverage
 	Traces []Summary
-	Spans  []MatchedSpan
+	// Corrected are traces that it has returned before, and whose further spans have changed the picture.
+	Corrected []Summary
+	Spans     []MatchedSpan
+}
+
+// sighting is what a follower has last told about a trace.
+type sighting struct {
+	duration            Millis
+	rootless, hasErrors bool
+}
+
+func sightingOf(t *Summary) sighting { return sighting{t.Duration, t.Rootless, t.Errors > 0} }
+
+// corrects reports whether an earlier row of the trace misleads. SDKs export a span when it ends, so a slow request
+// first shows as its fast children. A trace that keeps growing is told again only when its duration has doubled.
+func (s sighting) corrects(earlier sighting) bool {
+	hasGrown := s.duration > 2*earlier.duration
+	return hasGrown || s.rootless != earlier.rootless || s.hasErrors != earlier.hasErrors
 }
 
 // Follower finds the new traces of a search. It is not safe for concurrent use.
@@ -50,7 +67,7 @@ type Follower struct {
 	request FollowRequest
 	from    time.Time
 	// The IDs are in two generations, so that the oldest can be dropped at once. An ID that is found again is renewed.
-	seen, seenEarlier map[string]bool
+	seen, seenEarlier map[string]sighting
 }
 
 // NewFollower returns a follower that has not searched yet.
@@ -74,7 +91,7 @@ func NewFollower(r FollowRequest) (*Follower, error) {
 	newestFirst := traceql.Hint{Name: "most_recent", Value: traceql.Static{Type: traceql.TypeBool, Int: 1}}
 	q.Hints = append(q.Hints, newestFirst)
 	r.Query = q.String()
-	return &Follower{request: r, from: r.Start, seen: map[string]bool{}}, nil
+	return &Follower{request: r, from: r.Start, seen: map[string]sighting{}}, nil
 }
 
 // Next searches once. After an error, the next call also finds the traces that this one would have found.
@@ -99,18 +116,32 @@ func (f *Follower) Next(ctx context.Context, api API, now time.Time) (*Arrivals,
 		f.from = horizon
 	}
 	if len(f.seen) >= rememberedTraces {
-		f.seen, f.seenEarlier = map[string]bool{}, f.seen
+		f.seenEarlier = f.seen
+		f.seen = map[string]sighting{}
 	}
 	arrivals, byTrace := &Arrivals{Coverage: s.coverage(), Traces: []Summary{}}, map[string][]MatchedSpan{}
 	for _, span := range spans {
 		byTrace[span.TraceID] = append(byTrace[span.TraceID], span)
 	}
 	for _, t := range traces {
-		if !f.seen[t.ID] && !f.seenEarlier[t.ID] {
-			arrivals.Traces, arrivals.Spans = append(arrivals.Traces, t), append(arrivals.Spans, byTrace[t.ID]...)
+		told, isKnown := f.seen[t.ID]
+		if !isKnown {
+			told, isKnown = f.seenEarlier[t.ID]
 		}
-		f.seen[t.ID] = true
+		switch current := sightingOf(&t); {
+		case !isKnown:
+			arrivals.Traces = append(arrivals.Traces, t)
+		case current.corrects(told):
+			arrivals.Corrected = append(arrivals.Corrected, t)
+		default:
+			f.seen[t.ID] = told
+			continue
+		}
+		f.seen[t.ID] = sightingOf(&t)
+		arrivals.Spans = append(arrivals.Spans, byTrace[t.ID]...)
 	}
+	NameRootless(ctx, api, Range{s.start, s.end}, arrivals.Traces[max(len(arrivals.Traces)-mostNamed, 0):])
+	NameRootless(ctx, api, Range{s.start, s.end}, arrivals.Corrected)
 	return arrivals, nil
 }
 

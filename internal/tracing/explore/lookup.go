@@ -5,6 +5,9 @@ import (
 	"context"
 	"fmt"
 	"net/url"
+	"regexp"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/ringctl/ringctl/internal/spans/trace"
@@ -32,4 +35,60 @@ func (s *session) trace(ctx context.Context, text string) (*tracetree.Trace, err
 	}
 	tree.Partial, tree.Missing = missing != "", tracetree.Line(missing)
 	return tree, nil
+}
+
+const (
+	// mostNamed and largestNamed bound the work of [NameRootless]: the traces of one call, and the spans of each.
+	mostNamed    = 50
+	largestNamed = 20_000
+)
+
+// NameRootless names the traces without a root span after their earliest topmost span. A trace that cannot be read
+// keeps the server's text, which says that the root is missing.
+func NameRootless(ctx context.Context, api API, r Range, traces []Summary) {
+	var rootless []*Summary
+	for i := range traces {
+		if t := &traces[i]; t.Rootless && t.Spans <= largestNamed && len(rootless) < mostNamed {
+			rootless = append(rootless, t)
+		}
+	}
+	_ = inParallel(ctx, rootless, func(ctx context.Context, t *Summary) error { // no call fails
+		if tree, err := newSession(api, r).trace(ctx, t.ID); err == nil && len(tree.Spans) > 0 {
+			t.Service = tree.Spans[0].Service
+			t.Name = tree.Spans[0].Name
+		}
+		return nil
+	})
+}
+
+const (
+	// ShortIDDigits is the number of digits that lists print where a whole ID does not fit.
+	ShortIDDigits = 8
+	spanIDDigits  = 16
+	// mostCandidates bounds the traces that an ambiguous ID names.
+	mostCandidates = 5
+)
+
+var hexDigits = regexp.MustCompile(`^[0-9a-f]+$`)
+
+// FindID returns the IDs of the traces in a range that a text can stand for: the start or the end of a trace ID, or the
+// ID of a span.
+func FindID(ctx context.Context, api API, r Range, text string) (ids []string, _ error) {
+	text = strings.ToLower(strings.TrimRight(text, "…~")) // a table marks an ID that it has cut
+	if len(text) < ShortIDDigits-1 || len(text) >= 2*len(trace.ID{}) || !hexDigits.MatchString(text) {
+		return nil, nil
+	}
+	// The ID that a regular expression sees may lack its leading zeros.
+	condition := fmt.Sprintf(`trace:id =~ "0*%s.*|.*%s"`, strings.TrimLeft(text, "0"), text)
+	if len(text) == spanIDDigits {
+		condition += fmt.Sprintf(` || span:id = %q`, text)
+	}
+	traces, spans, err := newSession(api, r).search(ctx, filter(condition), mostCandidates, 1)
+	for _, t := range traces {
+		hasSpan := slices.ContainsFunc(spans, func(s MatchedSpan) bool { return s.TraceID == t.ID && s.ID == text })
+		if hasSpan || strings.HasPrefix(t.ID, text) || strings.HasSuffix(t.ID, text) {
+			ids = append(ids, t.ID)
+		}
+	}
+	return ids, err
 }

@@ -12,9 +12,11 @@ import (
 // Summary describes a trace that a search has found.
 type Summary struct {
 	ID string `json:"id"`
-	// Service and Name are those of the root span.
+	// Service and Name are those of the root span. If it has not arrived, Rootless is true, and [NameRootless] can
+	// supply those of the topmost span.
 	Service  string    `json:"service"`
 	Name     string    `json:"name"`
+	Rootless bool      `json:"rootless,omitempty"`
 	Start    time.Time `json:"start"`
 	Duration Millis    `json:"durationMs"`
 	// Spans and Errors count the spans of the trace, Matched those that the query selects.
@@ -22,6 +24,17 @@ type Summary struct {
 	Errors   int `json:"errors"`
 	Matched  int `json:"matched"`
 	Services int `json:"services"`
+}
+
+// noRoot is the service of a trace without a root span in Tempo's API.
+const noRoot = "<root span not yet received>"
+
+// Title returns the name for a list. It says so if the name is not that of the root.
+func (s Summary) Title() string {
+	if s.Rootless && s.Service != noRoot {
+		return s.Name + " (no root)"
+	}
+	return s.Name
 }
 
 // Millis is a duration in whole milliseconds, the precision of search results.
@@ -65,6 +78,7 @@ func (r *SearchResponse) Matches() (traces []Summary, spans []MatchedSpan, _ err
 		start, _ := t.StartTimeUnixNano.Int64() // a trace can lack it
 		s := Summary{ID: id.String(), Service: tracetree.Line(t.RootServiceName), Name: tracetree.Line(t.RootTraceName),
 			Start: time.Unix(0, start).UTC(), Duration: Millis(t.DurationMs), Services: len(t.ServiceStats)}
+		s.Rootless = t.RootServiceName == noRoot
 		for _, set := range t.SpanSets {
 			s.Matched += set.Matched
 			for _, span := range set.Spans {

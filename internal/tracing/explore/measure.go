@@ -79,14 +79,25 @@ func (s *session) countRequests(ctx context.Context, scope Scope, step time.Dura
 
 // count adds the rows that have spans in the range. Steps that reach beyond the range cannot give its totals.
 func (m *measurement) count(ctx context.Context) (err error) {
-	var steps, totals []Series
+	var steps, totals, unmarked []Series
+	unmarkedQuery := unmarkedAmong(m.spans) + " | count_over_time() by (" + m.key + ")" + m.hint
+	tasks := []task{m.into(&steps, m.countQuery(), m.step), m.into(&unmarked, unmarkedQuery, 0)}
 	if r := (Range{m.start, m.end}); r.widened(m.step) == r {
-		steps, err = m.series(ctx, m.countQuery(), m.step)
+		err = together(ctx, tasks...)
 		totals = steps
 	} else {
-		err = together(ctx, m.into(&steps, m.countQuery(), m.step), m.into(&totals, m.countQuery(), 0))
+		err = together(ctx, append(tasks, m.into(&totals, m.countQuery(), 0))...)
 	}
 	m.addCounts(steps, totals)
+	hasUnmarked := slices.ContainsFunc(unmarked, func(s Series) bool { return total(s.Points) > 0 })
+	if err != nil || !hasUnmarked {
+		return err
+	}
+	m.update(unmarked, func(row *Service, series Series) { row.Errors += int64(math.Round(total(series.Points))) })
+	steps, err = m.series(ctx, unmarkedQuery, m.step)
+	m.update(steps, func(row *Service, series Series) {
+		row.ErrorsOverTime = added(m.step, row.ErrorsOverTime, series.Points)
+	})
 	return err
 }
 

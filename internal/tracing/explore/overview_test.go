@@ -50,8 +50,8 @@ func TestSurvey(t *testing.T) {
 		t.Errorf("got %+v with %d and %d points, want 1800 spans, %d errors and 60 points", all.Total, len(all.Rate),
 			len(all.P95), len(bad))
 	}
-	if got := api.queries.Load(); got != 7 {
-		t.Errorf("got %d queries, want 2 for counts, 4 for percentiles and 1 for environments", got)
+	if got := api.queries.Load(); got != 8 {
+		t.Errorf("got %d queries, want 3 for counts, 4 for percentiles and 1 for environments", got)
 	}
 	if first := all.Rows[0]; first.Worse == nil || first.Errors >= all.Rows[1].Errors {
 		t.Errorf("got %+v first, want the service that got worse, although it has fewer errors", first)

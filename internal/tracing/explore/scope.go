@@ -51,9 +51,6 @@ func hasLabel(attribute, label string) string {
 	return condition
 }
 
-// Failed is the condition for spans with an error.
-const Failed = "status = error"
-
 // DurationIs returns a condition on the duration of spans, such as "duration > 1.5s".
 func DurationIs(operator string, d time.Duration) string {
 	return "duration " + operator + " " + traceql.Static{Type: traceql.TypeDuration, Int: int64(d)}.String()

@@ -56,6 +56,20 @@ func SelectedFields(query string) (names []string) {
 	return names
 }
 
+// Field returns the value of a selected field. A response has the name and the duration apart from the attributes.
+func (s MatchedSpan) Field(name string) string {
+	value, isAttribute := s.Fields[name]
+	switch {
+	case isAttribute || s.ID == "":
+		return value
+	case name == "name":
+		return s.Name
+	case name == "duration":
+		return tracetree.FormatDuration(s.Duration)
+	}
+	return ""
+}
+
 // ResolveFields corrects the selected fields whose key the query also has in another scope. A search result has no
 // scopes, so it reads their values from the traces. Other queries cost no request.
 func ResolveFields(ctx context.Context, api API, query string, r Range, spans []MatchedSpan) error {

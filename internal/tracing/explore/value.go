@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/ringctl/ringctl/internal/spans/traceql"
+	"github.com/ringctl/ringctl/internal/tracing/tracetree"
 )
 
 // number is a number in protobuf's JSON, which quotes those of 64 bits and those that are not finite.
@@ -63,7 +64,7 @@ func (v Value) String() string {
 	case v.IntValue != nil:
 		return v.IntValue.String()
 	case v.DoubleValue != nil:
-		return strconv.FormatFloat(float64(*v.DoubleValue), 'g', -1, 64)
+		return tracetree.FormatFloat(float64(*v.DoubleValue))
 	case v.ArrayValue != nil:
 		elements := make([]string, len(v.ArrayValue.Values))
 		for i, e := range v.ArrayValue.Values {

@@ -3,6 +3,7 @@ package explore
 import (
 	"context"
 	"fmt"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -29,6 +30,7 @@ func Why(ctx context.Context, api API, r WhyRequest) (*Origins, error) {
 	if err := s.checkMoment(at); err != nil {
 		return nil, err
 	}
+	s.hasUnmarked = sync.OnceValue(func() bool { return FailedIn(ctx, api, r.Range) == anyFailure })
 	var found *origin.Result
 	var worse map[string]*Worsening
 	err := together(ctx, func(ctx context.Context) (err error) {
@@ -43,6 +45,9 @@ func Why(ctx context.Context, api API, r WhyRequest) (*Origins, error) {
 		return nil, err
 	}
 	found.Reconcile(worse, r.Service)
+	for i := range found.Items {
+		found.Items[i].Spans = s.withFailures(found.Items[i].Spans)
+	}
 	s.mixed.Store(topology.MixOf(found.Deployments))
 	if n := s.unread.Load(); n > 0 {
 		s.miss(fmt.Sprintf("%d of the sampled traces (%s)", n, *s.reason.Load()))
@@ -71,8 +76,10 @@ func Inside(f *origin.Finding, r Range) CompareRequest {
 // symptom returns the condition of a scope beyond its service and operation.
 func symptom(s origin.Scope) string {
 	switch {
+	case s.Failed && s.ByStatusCode:
+		return anyFailure
 	case s.Failed:
-		return Failed
+		return markedFailure
 	case s.SlowerThan > 0:
 		return DurationIs(">", s.SlowerThan)
 	}
@@ -87,6 +94,14 @@ type traceSource struct {
 	reason atomic.Pointer[string]
 	// doubt describes the missing data of a partial trace that was used.
 	doubt atomic.Pointer[string]
+	// hasUnmarked reports whether the range may have servers that have left a 5xx unmarked.
+	hasUnmarked func() bool
+}
+
+// withFailures makes a scope of failed spans cover all failures of the range.
+func (s *traceSource) withFailures(in origin.Scope) origin.Scope {
+	in.ByStatusCode = in.Failed && s.hasUnmarked()
+	return in
 }
 
 const (
@@ -107,9 +122,15 @@ func (s *traceSource) Loads(ctx context.Context) ([]origin.Load, error) {
 	if found, err := trial.instant(ctx, query); err != nil || len(found) >= maxLoads || trial.coverage().Partial {
 		by = serviceAttribute
 	}
-	var counts, durations []Series
+	var counts, durations, unmarked []Series
 	err := together(ctx, s.into(&counts, filter(isRequest)+" | count_over_time() by ("+by+", status)", step),
-		s.into(&durations, filter(isRequest)+" | avg_over_time(duration) by ("+by+")", step))
+		s.into(&durations, filter(isRequest)+" | avg_over_time(duration) by ("+by+")", step),
+		func(ctx context.Context) error {
+			if !s.hasUnmarked() {
+				return nil
+			}
+			return s.into(&unmarked, filter(unmarkedFailure)+" | count_over_time() by ("+by+")", step)(ctx)
+		})
 	if err != nil {
 		s.miss("the metrics that show rare errors and silent services (" + err.Error() + ")")
 		return nil, ctx.Err()
@@ -123,6 +144,9 @@ func (s *traceSource) Loads(ctx context.Context) ([]origin.Load, error) {
 		if series.Labels["status"] == "error" {
 			failed[scopeOf(series)] = series.Points
 		}
+	}
+	for _, series := range unmarked {
+		failed[scopeOf(series)] = added(step, failed[scopeOf(series)], series.Points)
 	}
 	loads := make([]origin.Load, len(durations))
 	for i, series := range durations {
@@ -140,6 +164,7 @@ func (s *traceSource) Loads(ctx context.Context) ([]origin.Load, error) {
 
 // Count implements [origin.Source]. A server may refuse this scan of a long range, which only makes the result partial.
 func (s *traceSource) Count(ctx context.Context, in origin.Scope) (counts []int, _ error) {
+	in = s.withFailures(in)
 	step, query := chartStep(s.end.Sub(s.start)), Scope{in.Service, in.Operation}.Filter(symptom(in))
 	if in.Operation == "" {
 		query = Scope{Service: in.Service}.Filter(isRequest, symptom(in))
@@ -156,6 +181,7 @@ func (s *traceSource) Count(ctx context.Context, in origin.Scope) (counts []int,
 
 // Search implements [origin.Source].
 func (s *traceSource) Search(ctx context.Context, in origin.Scope, w origin.Window) ([]origin.Match, bool, error) {
+	in = s.withFailures(in)
 	slice := newSession(s.api, Range(w))
 	traces, _, err := slice.search(ctx, Scope{in.Service, in.Operation}.Filter(symptom(in)), listedTraces, 1)
 	s.miss(slice.missing...)

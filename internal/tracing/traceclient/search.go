@@ -34,6 +34,8 @@ type Search struct {
 	Cursor string
 	// Spans is how many matching spans of each spanset the result has; 0 is 1.
 	Spans int
+	// NamesRootless applies [explore.NameRootless] to the result, which takes a lookup for each such trace.
+	NamesRootless bool
 }
 
 // Results is one page of a search.
@@ -102,6 +104,9 @@ func (c *Client) Search(ctx context.Context, s Search) (*Results, error) {
 	r := &Results{Query: tracetree.Text(s.Query), Start: time.Unix(start, 0).UTC(), End: time.Unix(end, 0).UTC()}
 	if err := r.read(resp); err != nil {
 		return nil, c.unexpected("a search result", err)
+	}
+	if s.NamesRootless {
+		explore.NameRootless(ctx, c, explore.Range{Start: r.Start, End: r.End}, r.Traces)
 	}
 	r.More = r.NextCursor != "" || len(r.Traces) >= s.Limit
 	return r, nil

@@ -30,6 +30,9 @@ type Run struct {
 	// Offset and Duration reach from the first start to the last end.
 	Offset   time.Duration `json:"offset"`
 	Duration time.Duration `json:"duration"`
+	// Busy is the part of Duration in which one of the siblings ran. It is the figure to show, because the gaps between
+	// sixty queries are the time of their caller.
+	Busy time.Duration `json:"busy"`
 }
 
 const (
@@ -103,8 +106,9 @@ func (t *Trace) addRuns(runs map[int]Run, siblings []int) {
 func (t *Trace) spanning(run Run, members []int) Run {
 	first := &t.Spans[members[0]]
 	from, to := first.Offset, first.Offset
-	for _, i := range members {
+	for _, i := range members { // siblings are sorted by their start
 		s := &t.Spans[i]
+		run.Busy += max(s.Offset+s.Duration-max(s.Offset, to), 0)
 		from, to, run.End = min(from, s.Offset), max(to, s.Offset+s.Duration), s.End
 	}
 	run.Offset, run.Duration = from, to-from

@@ -54,8 +54,8 @@ func TestRunsHideNothingThatMatters(t *testing.T) {
 		}
 		spans = append(spans, s)
 	}
-	const want = "map[1:{4 3 short spans cors, ... 0s 3ms} 4:{10 6x query GET <_> 3ms 6ms} " +
-		"11:{20 9x query GET <_> 10ms 9ms}]"
+	const want = "map[1:{4 3 short spans cors, ... 0s 3ms 3ms} 4:{10 6x query GET <_> 3ms 6ms 6ms} " +
+		"11:{20 9x query GET <_> 10ms 9ms 9ms}]"
 	if got := fmt.Sprint(build(t, spans...).Runs()); got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}

@@ -2,6 +2,7 @@ package tracetree
 
 import (
 	"fmt"
+	"math"
 	"strconv"
 	"strings"
 	"time"
@@ -13,8 +14,17 @@ import (
 // It keeps the joiners that Persian and Indic words and emoji are written with.
 func Line(s string) string { return escape(s, "") }
 
-// Text is [Line] for text that keeps its line ends and tabs, such as a stack trace.
-func Text(s string) string { return escape(s, "\n\t") }
+// Text is [Line] for text that keeps its line ends and tabs, such as a stack trace. The line ends of Windows become
+// plain ones.
+func Text(s string) string { return escape(strings.ReplaceAll(s, "\r\n", "\n"), "\n\t") }
+
+// FormatFloat formats a number with all its digits, and with an exponent only where JSON would have one.
+func FormatFloat(f float64) string {
+	if size := math.Abs(f); size >= 1e-6 && size < 1e21 {
+		return strconv.FormatFloat(f, 'f', -1, 64)
+	}
+	return strconv.FormatFloat(f, 'g', -1, 64)
+}
 
 func escape(s, kept string) string {
 	unsafe := func(r rune) bool {

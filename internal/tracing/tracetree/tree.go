@@ -6,9 +6,11 @@ package tracetree
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/ringctl/ringctl/internal/spans/trace"
+	"github.com/ringctl/ringctl/internal/tracing/topology"
 )
 
 // Trace is a tree of spans. It is immutable once it is shared.
@@ -81,8 +83,26 @@ type Link struct {
 	Attributes map[string]any `json:"attributes,omitempty"`
 }
 
-// Failed reports whether the status of the span is an error.
-func (s *Span) Failed() bool { return s.Status == "error" }
+// Failed reports whether the status of the span is an error, or should be one by [Span.UnmarkedFailure].
+func (s *Span) Failed() bool { return s.Status == "error" || s.UnmarkedFailure() != "" }
+
+// StatusCodeKeys are the attributes with an HTTP status code, by the current conventions and by the earlier ones.
+var StatusCodeKeys = []string{"http.response.status_code", "http.status_code"}
+
+// UnmarkedFailure returns a text such as "HTTP 503" for a server that has responded with 5xx and has left the status
+// of its span unset, as many proxies do. It returns "" for other spans.
+func (s *Span) UnmarkedFailure() string {
+	if s.Kind != "server" || s.Status != "unset" {
+		return ""
+	}
+	for _, key := range StatusCodeKeys {
+		code, err := strconv.Atoi(topology.Text(s.Attributes, key))
+		if err == nil && code/100 == 5 {
+			return "HTTP " + strconv.Itoa(code)
+		}
+	}
+	return ""
+}
 
 // New builds the tree of an encoded TracesData message.
 func New(id trace.ID, otlp []byte) (*Trace, error) {

@@ -30,6 +30,10 @@ func (o *tracesSearchOptions) followSearch(
 	defer cancel()
 	printed, missing := false, ""
 	for {
+		if err == nil && len(found.Corrected) > 0 {
+			o.Out.Once("a trace is listed again when its root, its first error or much of its duration arrives late")
+			found.Traces = append(found.Corrected, found.Traces...)
+		}
 		if err == nil && len(found.Traces) > 0 {
 			within := explore.Range{Start: found.Start, End: found.End}
 			if err := explore.ResolveFields(ctx, api, s.Query, within, found.Spans); err != nil {

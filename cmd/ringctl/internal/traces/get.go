@@ -3,15 +3,18 @@ package traces
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
 	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/internal/tracing/explore"
+	"github.com/ringctl/ringctl/internal/tracing/traceclient"
 	"github.com/ringctl/ringctl/internal/tracing/tracetree"
 )
 
@@ -32,7 +35,9 @@ one.
 
 One row stands for a run of short or repeated spans. -o wide lists every span with its IDs and times, and -o yaml and
 -o json add attributes, events and links. All formats correct clock skew and escape characters that could control a
-terminal; ringctl traces export writes a trace unchanged. The exit code is 4 if the trace is not found.`,
+terminal; ringctl traces export writes a trace unchanged. The exit code is 4 if the trace is not found.
+
+For a trace of the last 24 hours, the short ID of a list or the ID of one of its spans is enough.`,
 		Example: "  ringctl traces get 2f3e0cee77ae5dc9c17ade3689eb2e54\n  ringctl traces get 2f3e0cee77ae5dc9c17ade3689eb2e54 --tenant team-a -o yaml",
 		RunE:    func(c *cobra.Command, args []string) error { return o.run(c.Context(), args[0]) },
 	}
@@ -43,16 +48,15 @@ terminal; ringctl traces export writes a trace unchanged. The exit code is 4 if 
 }
 
 func (o *tracesGetOptions) run(ctx context.Context, text string) error {
-	id, err := trace.ParseID(text)
-	if err != nil {
-		return cli.UsageError("%w", err)
+	if _, err := parseListedID(text); err != nil {
+		return err
 	}
 	api, err := o.API(ctx)
 	if err != nil {
 		return err
 	}
 	defer api.Close()
-	tree, err := api.Get(ctx, id)
+	tree, err := o.getTrace(ctx, api, text)
 	if err != nil {
 		return err
 	}
@@ -98,25 +102,55 @@ func linksTable(links *explore.LinkList) *render.Document {
 
 // getTraces reads the traces that arguments name. It checks all IDs before it connects.
 func (o *Options) getTraces(ctx context.Context, args []string) (trees []*tracetree.Trace, _ error) {
-	var ids []trace.ID
 	for _, arg := range args {
-		id, err := trace.ParseID(arg)
-		if err != nil {
-			return nil, cli.UsageError("%w", err)
+		if _, err := parseListedID(arg); err != nil {
+			return nil, err
 		}
-		ids = append(ids, id)
 	}
 	api, err := o.API(ctx)
 	if err != nil {
 		return nil, err
 	}
 	defer api.Close()
-	for _, id := range ids {
-		tree, err := api.Get(ctx, id)
+	for _, arg := range args {
+		tree, err := o.getTrace(ctx, api, arg)
 		if err != nil {
 			return nil, err
 		}
 		trees = append(trees, tree)
 	}
 	return trees, nil
+}
+
+// shortIDsWithin is the age up to which a short ID finds its trace. No index has such IDs, so they take a search.
+const shortIDsWithin = 24 * time.Hour
+
+// parseListedID reads an ID as a list has printed it, with or without the mark of a cut.
+func parseListedID(text string) (trace.ID, error) {
+	id, err := trace.ParseID(strings.TrimRight(text, "…~"))
+	if err != nil {
+		return id, cli.UsageError("%w", err)
+	}
+	return id, nil
+}
+
+// getTrace reads the trace with an ID. If there is none, it tries the text as a short ID and as the ID of a span.
+func (o *Options) getTrace(ctx context.Context, api *traceclient.Client, text string) (*tracetree.Trace, error) {
+	id, err := parseListedID(text)
+	if err != nil {
+		return nil, err
+	}
+	tree, notFound := api.Get(ctx, id)
+	if model.CodeOf(notFound) != model.CodeNotFound {
+		return tree, notFound
+	}
+	now := o.Env.Now()
+	ids, _ := explore.FindID(ctx, api, explore.Range{Start: now.Add(-shortIDsWithin), End: now}, text) // Tempo refuses it
+	switch len(ids) {
+	case 0:
+		return nil, notFound
+	case 1:
+		return o.getTrace(ctx, api, ids[0])
+	}
+	return nil, cli.UsageError("%s fits several traces: %s", text, strings.Join(ids, ", "))
 }

@@ -72,6 +72,7 @@ func (o *searchOptions) search(query string, now time.Time) (s traceclient.Searc
 	if s.Start, err = parse("start", o.start, s.End.Add(-o.since)); err != nil {
 		return s, err
 	}
+	s.End = humanize.EndAfter(s.Start, s.End, o.end, now)
 	if !s.Start.Before(s.End) || s.Start.Unix() < 0 {
 		return s, cli.UsageError("invalid range from %s to %s", s.Start.UTC().Format(time.RFC3339),
 			s.End.UTC().Format(time.RFC3339))
@@ -175,6 +176,7 @@ func (o *tracesSearchOptions) run(ctx context.Context, query string, sinceGiven 
 		return cli.UsageError("%w", err)
 	}
 	s.Limit, s.Order, s.Cursor, s.Spans = o.limit, o.order, o.cursor, o.spans
+	s.NamesRootless = true
 	if o.spans > 0 {
 		s.Query = explore.WithSpanNames(s.Query)
 	}
@@ -206,6 +208,7 @@ func (o *tracesSearchOptions) run(ctx context.Context, query string, sinceGiven 
 		o.Out.Message("the result has reached --limit %d; more traces may match", o.limit)
 	case len(found.Traces) == 0:
 		o.Out.Notes("no trace matches from " + found.Start.Format(time.RFC3339) + " to " + found.End.Format(time.RFC3339))
+		o.Out.Notes(explore.TypeHints(ctx, api, query, explore.Range{Start: found.Start, End: found.End})...)
 	}
 	return partialError(found.Partial, "result", found.Missing)
 }

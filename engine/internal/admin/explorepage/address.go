@@ -49,12 +49,20 @@ func parseAddress(values url.Values, now time.Time) (*address, error) {
 		a.set("to", "", "cursor", "", "order", "newest")
 	}
 	start, badStart := a.moment("from", defaultRange)
+	typedEnd := a.Get("to")
 	end, badEnd := a.moment("to", "0s")
+	if later := humanize.EndAfter(start, end, typedEnd, a.now); !later.Equal(end) {
+		end = later
+		a.set("to", unix(end))
+	}
 	if err := cmp.Or(badStart, badEnd); err != nil {
 		return a, err
 	}
 	if !start.Before(end) {
 		return a, invalid("The range must start before it ends.")
+	}
+	if end.After(now) && start.Before(now) { // the future would lower all rates
+		end = now
 	}
 	a.Range = explore.Range{Start: start, End: end}
 	return a, nil

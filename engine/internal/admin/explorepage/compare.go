@@ -24,7 +24,7 @@ func (v *view) loadComparison(ctx context.Context) error {
 	v.Title, v.Data = "What differs in "+cmp.Or(scope.Operation, scope.Service, "all services"), c
 	r := explore.CompareRequest{Service: scope.Service, Operation: scope.Operation, Range: v.Range,
 		Limit: shownDifferences}
-	conditions, words, err := v.conditions()
+	conditions, words, err := v.conditions(ctx)
 	if err != nil {
 		return err
 	}
@@ -57,6 +57,17 @@ func (v *view) loadComparison(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	// A drag over the slow cells of an incident can select every span of its time. The earlier spans are then the others.
+	earlier := v.Get("earlier")
+	v.set("earlier", "")
+	if earlier != "" && c.Result.Spans.Others == 0 {
+		v.set("from", earlier)
+		v.Start, err = v.moment("from", "")
+		if err != nil {
+			return err
+		}
+		return v.loadComparison(ctx)
+	}
 	c.Selection, v.Queries, v.Missing = strings.Join(words, " and "), []string{c.Result.Query}, c.Result.Missing
 	return nil
 }
@@ -72,20 +83,21 @@ func (v *view) compareSlowest(ctx context.Context, r explore.CompareRequest) (*e
 		return nil, nil, err
 	}
 	v.set("slower", result.SlowerThan.String())
-	_, words, err := v.conditions()
+	_, words, err := v.conditions(ctx)
 	return result, words, err
 }
 
 // conditions returns the TraceQL and the words for the parameters failed, slower and faster.
-func (a *address) conditions() (conditions, words []string, _ error) {
-	if a.Get("failed") != "" {
-		conditions, words = append(conditions, explore.Failed), append(words, "that failed")
+func (v *view) conditions(ctx context.Context) (conditions, words []string, _ error) {
+	if v.Get("failed") != "" {
+		conditions = append(conditions, explore.FailedIn(ctx, v.placed(), v.Range))
+		words = append(words, "that failed")
 	}
 	for _, bound := range []struct{ name, operator, words string }{
 		{"slower", ">", "that took more than "},
 		{"faster", "<=", "that took at most "},
 	} {
-		text := strings.ReplaceAll(a.Get(bound.name), " ", "")
+		text := strings.ReplaceAll(v.Get(bound.name), " ", "")
 		if text == "" {
 			continue
 		}

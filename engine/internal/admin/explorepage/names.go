@@ -3,6 +3,7 @@ package explorepage
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"regexp"
 	"slices"
 	"strconv"
@@ -35,15 +36,13 @@ func (v *view) routeName(ctx context.Context) error {
 	switch {
 	case found:
 		return nil
+	case err == nil && v.routeShortID(ctx, bare):
+		return nil
 	case isID: // a lookup may work while other queries fail
 		v.set("view", "trace", "id", id.String(), "q", "")
 		return nil
 	case err != nil:
 		return err
-	}
-	if id, err := trace.ParseID(bare); err == nil && v.hasTrace(ctx, id) { // a short ID, or a word such as "feed"
-		v.set("view", "trace", "id", id.String(), "q", "")
-		return nil
 	}
 	part := strings.ToLower(tracetree.Line(bare))
 	if slices.ContainsFunc(services, func(s string) bool { return strings.Contains(strings.ToLower(s), part) }) {
@@ -56,8 +55,34 @@ func (v *view) routeName(ctx context.Context) error {
 			return err
 		}
 	}
-	v.set("q", query)
+	v.nameQuery = query
 	return nil
+}
+
+// routeShortID opens the trace that some hexadecimal digits stand for, and reports whether there is one. They may be a
+// trace ID without its leading zeros, the short ID of a list, the ID of a span, or a word such as "feed".
+func (v *view) routeShortID(ctx context.Context, text string) bool {
+	if len(text) >= 2*len(trace.ID{}) {
+		return false
+	}
+	if id, err := trace.ParseID(text); err == nil && v.hasTrace(ctx, id) {
+		v.set("view", "trace", "id", id.String(), "q", "")
+		return true
+	}
+	var ids []string
+	_ = v.withinLimit(func(r explore.Range) (err error) { // the text may still be a name
+		ids, err = explore.FindID(ctx, v.api, r, text)
+		return err
+	})
+	if len(ids) == 1 {
+		v.set("view", "trace", "id", ids[0], "q", "")
+		if !strings.Contains(ids[0], strings.ToLower(strings.TrimRight(text, "…~"))) {
+			v.set("span", strings.ToLower(text))
+		}
+	} else if len(ids) > 1 {
+		v.nameQuery = `{ trace:id = "` + strings.Join(ids, `" || trace:id = "`) + `" }`
+	}
+	return len(ids) > 0
 }
 
 const listedServices = 5000
@@ -83,7 +108,7 @@ func (v *view) routeWholeName(ctx context.Context, name string, services []strin
 	query := explore.Scope{Operation: label}.Filter()
 	operations, err := v.listValues(ctx, "name", query, 1)
 	if len(operations) > 0 {
-		v.set("q", query)
+		v.nameQuery = query
 	}
 	return len(operations) > 0, err
 }
@@ -126,9 +151,18 @@ var idForms = []*regexp.Regexp{
 	regexp.MustCompile(`(?i)^([0-9a-f]{8})-([0-9a-f]{4})-([0-9a-f]{4})-([0-9a-f]{4})-([0-9a-f]{12})$`),
 }
 
+// labelledID finds the trace ID in a line of a log, which may also have a request ID of the same form.
+var labelledID = regexp.MustCompile(`(?i)trace[_. -]?id\\?["']?\s*[:=]\s*\\?["']?([0-9a-f]{16,32})(?:$|[^0-9a-z-])`)
+
 func pastedTraceID(text string) (trace.ID, bool) {
+	if groups := labelledID.FindStringSubmatch(text); groups != nil {
+		id, err := trace.ParseID(groups[1])
+		return id, err == nil
+	}
+	isJSON := json.Valid([]byte(text))
+	isBrokenQuery := strings.HasPrefix(text, "{ ") && !isJSON
 	for _, form := range idForms {
-		if groups := form.FindStringSubmatch(text); groups != nil && !strings.HasPrefix(text, "{ ") {
+		if groups := form.FindStringSubmatch(text); groups != nil && !isBrokenQuery {
 			id, err := trace.ParseID(strings.Join(groups[1:], ""))
 			return id, err == nil
 		}

@@ -51,12 +51,19 @@ func TestSearchFieldFindsWhatPeoplePaste(t *testing.T) {
 	}
 	expect("operations", "Service.get(", "1 trace<")
 	expect("operations", "<String", "1 trace<")
-	expect("operations", "face", "No trace was found")
+	expect("operations", "face", "No trace was found", "&q=face&")
+	server.Push(t, "spans", treetest.OTLP(parsed, treetest.Span{ID: 0xabc, Parent: 7, Service: "s", Name: "top",
+		To: time.Second, Attributes: []string{"code", "503"}}))
+	expect("spans", "0000000000000abc", "id="+id+"&span=0000000000000abc&")
+	expect("spans", "{} | select(span:name, span:duration)", "</b> top (no root)</a>", ">top</td>", ">1.00s</td>")
+	expect("spans", "{ span.code = 503 }", `span.code is text, such as "503", but the query compares it with a number.`)
 	for _, text := range []string{
 		id, strings.ToUpper(id), `"` + id + `",`, "“" + id + "”", "\u200e" + id, "00-" + id + "-00f067aa0ba902b7-01",
 		"traceparent: 00-" + id + "-00f067aa0ba902b7-01", `"trace_id": "` + id + `"`, "level=error trace_id=" + id + " a=b",
 		id + ":f067aa0ba902b7:0:1", "Root=1-4bf92f35-77b34da6a3ce929d0e0e4736", "4bf92f35-77b3-4da6-a3ce-929d0e0e4736",
-		"https://example.com/trace/" + id + "?x=1",
+		"https://example.com/trace/" + id + "?x=1", id[:8], id[:7] + "…", id[24:],
+		"request_id=0af7651916cd43dd8448eb211c80319c trace_id=" + id,
+		`{ "request": "0af7651916cd43dd8448eb211c80319c", "traceId": "` + id + `" }`,
 	} {
 		expect("services", text, "id="+id+"&tenant=services&")
 	}

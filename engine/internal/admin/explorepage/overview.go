@@ -6,8 +6,6 @@ import (
 	"net"
 	"net/netip"
 	"net/url"
-	"slices"
-	"time"
 
 	"github.com/ringctl/ringctl/internal/support/humanize"
 	"github.com/ringctl/ringctl/internal/tracing/explore"
@@ -32,11 +30,6 @@ type overviewLine struct {
 func (v *view) loadOverview(ctx context.Context) error {
 	scope := v.Scope()
 	v.Title = cmp.Or(scope.Operation, scope.Service, "Services")
-	if v.Get("from") == "" && v.Get("to") == "" {
-		if err := v.fitRange(ctx); err != nil {
-			return err
-		}
-	}
 	found, err := explore.Survey(ctx, v.placed(), explore.SurveyRequest{Scope: scope, Range: v.Range, Now: v.now,
 		Interim: func(counts *explore.Overview) {
 			v.setOverview(counts, len(counts.Rows) <= interimRows)
@@ -74,26 +67,6 @@ func (v *view) setOverview(found *explore.Overview, withTable bool) {
 	for _, row := range found.Rows {
 		o.Lines = append(o.Lines, v.overviewLine(row, axis))
 	}
-}
-
-// fitRange shortens the default range if all spans are in its last minutes, as they are after a first start.
-func (v *view) fitRange(ctx context.Context) error {
-	query := v.Scope().Filter() + " | count_over_time()"
-	found, err := explore.Metrics(ctx, v.placed(),
-		explore.MetricsRequest{Query: query, Range: v.Range, Step: time.Minute})
-	if err != nil || found.Partial || len(found.Series) == 0 {
-		return err
-	}
-	points := found.Series[0].Points
-	first := slices.IndexFunc(points, func(p explore.Point) bool { return p.Value > 0 })
-	for _, length := range []time.Duration{5 * time.Minute, 15 * time.Minute} {
-		if first >= 0 && v.End.Sub(points[first].Time)+time.Minute <= length {
-			v.Start = v.End.Add(-length)
-			v.set("from", humanize.Duration(length))
-			break
-		}
-	}
-	return nil
 }
 
 func (v *view) overviewCharts(o *explore.Overview, axis timeAxis) []*chart {

@@ -98,6 +98,9 @@ type view struct {
 	templates *template.Template
 	host      string // as the browser names this server
 
+	// nameQuery finds the spans that the search field names, if its text is no query. The text stays in the address,
+	// because in another range it may turn out to be a service.
+	nameQuery string
 	// Tenant is the one whose spans are shown, which a gateway may have chosen.
 	Tenant string
 	Title  string

@@ -76,6 +76,7 @@ func TestViews(t *testing.T) {
 		{"view=compare&failed=1" + service, 200, "<b>50</b> selected: spans that failed"},
 		{"view=compare&slower=1h" + service, 200, "No span is selected"},
 		{"view=compare&slower=1ns" + service, 200, "no other spans"},
+		{"view=compare&failed=1&from=1s&earlier=3h", 200, "<b>50</b> selected"},
 		{"view=compare&operation=other&failed=1" + service, 200, "<b>0</b> others"},
 		{"view=traces&failed=1" + service, 200, "50 traces"},
 		{"view=traces&q=7", 200, `data-address="?id=` + treetest.ID(7).String() + `&tenant=a&view=trace"`},

@@ -20,6 +20,10 @@ func TestViewShowsCountsEarlyAndEndsWithItsClient(t *testing.T) {
 			<-r.Context().Done()
 			canceled <- true
 		}
+		if strings.Contains(r.FormValue("q"), "status_code") {
+			_, _ = io.WriteString(w, `{"metrics": {}}`)
+			return
+		}
 		_, _ = io.WriteString(w, `{"metrics": {}, "series": [{
 			"labels": [{"key": "resource.service.name", "value": {"stringValue": "cart"}}],
 			"samples": [{"timestampMs": "`+r.FormValue("end")+`000", "value": 77}]}]}`)
@@ -41,8 +45,8 @@ func TestViewShowsCountsEarlyAndEndsWithItsClient(t *testing.T) {
 		line, err = lines.ReadString('\n')
 		must(t, err)
 	}
-	if !strings.HasPrefix(line, `{"done":2,`) || !strings.Contains(line, ">77<") || strings.Contains(line, `"status":`) {
-		t.Fatalf("got %s, want an unfinished view with 77 requests after 2 queries", line)
+	if !strings.HasPrefix(line, `{"done":3,`) || !strings.Contains(line, ">77<") || strings.Contains(line, `"status":`) {
+		t.Fatalf("got %s, want an unfinished view with 77 requests after 3 queries", line)
 	}
 	<-began
 	must(t, resp.Body.Close())

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"math"
+	"slices"
 	"strings"
 
 	"github.com/ringctl/ringctl/internal/spans/traceql"
@@ -27,17 +29,19 @@ type traceList struct {
 	Longest explore.Millis
 	// Order is "" if the query has its own.
 	Order string
+	// Hints explain an empty result.
+	Hints []string
 }
 
 // loadTraces follows traces by repeating the search for the newest. So it keeps no state, and late traces appear in
 // their place.
 func (v *view) loadTraces(ctx context.Context) error {
 	v.Title, v.Refreshes = "Traces", v.Get("follow") != ""
-	conditions, _, err := v.conditions()
+	conditions, _, err := v.conditions(ctx)
 	if err != nil {
 		return err
 	}
-	query := cmp.Or(v.Get("q"), v.Scope().Filter(conditions...))
+	query := cmp.Or(v.nameQuery, v.Get("q"), v.Scope().Filter(conditions...))
 	if _, err := traceql.Parse(query); err != nil { // the server would quote the query with the hint for the order
 		return invalid("%s", tracetree.Text(err.Error()))
 	}
@@ -52,7 +56,7 @@ func (v *view) loadTraces(ctx context.Context) error {
 	}
 	err = v.withinLimit(func(r explore.Range) (err error) {
 		list.Results, err = v.api.Search(ctx, traceclient.Search{Query: query, Start: r.Start, End: r.End,
-			Limit: tracesPerPage, IsPage: true, Order: list.Order, Cursor: v.Get("cursor")})
+			Limit: tracesPerPage, IsPage: true, Order: list.Order, Cursor: v.Get("cursor"), NamesRootless: true})
 		return err
 	})
 	if err == nil {
@@ -60,6 +64,9 @@ func (v *view) loadTraces(ctx context.Context) error {
 	}
 	if err != nil {
 		return err
+	}
+	if len(list.Traces) == 0 && v.Get("q") != "" && !v.Refreshes {
+		list.Hints = explore.TypeHints(ctx, v.placed(), query, explore.Range{Start: list.Start, End: list.End})
 	}
 	for _, span := range list.Spans {
 		if _, known := list.First[span.TraceID]; !known {
@@ -90,6 +97,8 @@ func (v *view) withinLimit(search func(explore.Range) error) error {
 type metricsResult struct {
 	Chart  *chart
 	Series int
+	// Kept says which series the chart has if it lacks some: largest or smallest.
+	Kept string
 }
 
 func (v *view) loadMetrics(ctx context.Context) error {
@@ -99,7 +108,8 @@ func (v *view) loadMetrics(ctx context.Context) error {
 		return err
 	}
 	var plots []plot
-	for i, s := range found.Series[:min(len(found.Series), colors)] {
+	shown, kept := chooseSeries(found.Series, v.Get("q"))
+	for i, s := range shown {
 		plots = append(plots, plot{Name: s.Name, Class: fmt.Sprint("c", i), points: s.Points})
 	}
 	format := humanize.Number
@@ -108,6 +118,31 @@ func (v *view) loadMetrics(ctx context.Context) error {
 	}
 	title := "Steps of " + humanize.Duration(found.Step)
 	drawn := newTimeAxis(found.Coverage, found.Step, v.address).chart(title, format, plots...)
-	v.Data, v.Missing = metricsResult{drawn, len(found.Series)}, found.Missing
+	v.Data = metricsResult{drawn, len(found.Series), kept}
+	v.Missing = found.Missing
 	return nil
+}
+
+// chooseSeries returns as many series as there are colors, in their order. Even topk(10) can give more, because it
+// chooses anew in each step.
+func chooseSeries(all []explore.Series, query string) (shown []explore.Series, kept string) {
+	kept = "largest"
+	sign := -1.0
+	if q, err := traceql.Parse(query); err == nil {
+		if last, ok := q.Metric.(*traceql.MetricSecond); ok && last.Op == traceql.OpBottomK {
+			kept = "smallest"
+			sign = 1
+		}
+	}
+	rank := func(s explore.Series) (sum float64) {
+		for _, p := range s.Points {
+			sum += sign * math.Abs(p.Value)
+		}
+		return sum
+	}
+	shown = slices.Clone(all)
+	slices.SortStableFunc(shown, func(a, b explore.Series) int { return cmp.Compare(rank(a), rank(b)) })
+	shown = shown[:min(len(shown), colors)]
+	slices.SortStableFunc(shown, func(a, b explore.Series) int { return cmp.Compare(a.Name, b.Name) })
+	return shown, kept
 }

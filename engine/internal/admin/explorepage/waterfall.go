@@ -37,6 +37,7 @@ type waterfallRow struct {
 	Skew        time.Duration       `json:"skew,omitempty"`
 	Kind        string              `json:"kind"`
 	Status      string              `json:"status"`
+	Failed      bool                `json:"failed,omitempty"`
 	Message     string              `json:"message,omitempty"`
 	Scope       string              `json:"scope,omitempty"`
 	Depth       int                 `json:"depth"`
@@ -85,6 +86,10 @@ func encodeWaterfall(t *traceView, logsURL string) (template.JS, error) {
 			ErrorsBelow: s.ErrorsBelow, Offset: s.Offset, Duration: s.Duration, Critical: s.Critical, OnPath: s.OnPath,
 			Segments: s.Segments, Resource: resources[identity], Attributes: fields(s.Attributes),
 			Label: s.Label(), Skew: s.Skew}
+		if failure := s.UnmarkedFailure(); failure != "" {
+			row.Message = failure + ", although the sender has not set the status of the span."
+		}
+		row.Failed = s.Failed()
 		for _, e := range s.Events {
 			row.Events = append(row.Events, event{e.Name, e.Offset, fields(e.Attributes)})
 		}
@@ -112,6 +117,8 @@ func valueText(value any) string {
 	switch v := value.(type) {
 	case string:
 		return v
+	case float64:
+		return tracetree.FormatFloat(v)
 	case []any, map[string]any, nil:
 		var text strings.Builder
 		encoder := json.NewEncoder(&text)

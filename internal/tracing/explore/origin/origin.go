@@ -33,10 +33,12 @@ type Source interface {
 
 // Scope selects spans. An empty field selects all.
 type Scope struct {
-	Service    string        `json:"service"`
-	Operation  string        `json:"operation,omitempty"`
-	Failed     bool          `json:"failed,omitempty"`
-	SlowerThan time.Duration `json:"slowerThanNanos,omitempty"`
+	Service   string `json:"service"`
+	Operation string `json:"operation,omitempty"`
+	Failed    bool   `json:"failed,omitempty"`
+	// ByStatusCode is true if Failed includes servers that have left their 5xx unmarked.
+	ByStatusCode bool          `json:"-"`
+	SlowerThan   time.Duration `json:"slowerThanNanos,omitempty"`
 }
 
 // Window is the time from Start until before End.

@@ -130,6 +130,9 @@ const scenarios = {
     await shows('tbody tr', 'accounts');
     await page.locator('#filter').fill('POST');
     await shows('tbody tr:visible', 'postgres');
+    await page.getByRole('link', { name: 'Refresh' }).click().then(shown);
+    assert.deepEqual([param('filter'), param('sort')], ['POST', '1']);
+    await shows('tbody tr:visible', 'postgres');
     await page.unroute('**/api/page?view=origin*');
     await enter('#search', 'checkout');
     assert.equal(param('service'), 'checkout');

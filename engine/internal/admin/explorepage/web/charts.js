@@ -25,6 +25,8 @@ function comparison(plot, { from, step, bounds = [] }, box) {
     // All spans of that time are selected, so the others are those before it, of at least as long a time.
     params.set('at', String(start));
     params.set('from', String(Math.min(from, 2 * start - end)));
+  } else if (from < start) {
+    params.set('earlier', String(from)); // for the case that the box has all spans of its time
   }
   return `?${params}`;
 }

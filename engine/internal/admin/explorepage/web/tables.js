@@ -34,10 +34,19 @@ function arrange() {
 
 /** @type {(name: string, value: string) => void} */
 function choose(name, value) {
-  const params = new URLSearchParams(location.search);
-  if (value) params.set(name, value);
-  else params.delete(name);
-  history.replaceState(history.state, '', `?${params}`);
+  /** @param {string | null} address */
+  const changed = (address) => {
+    const params = new URLSearchParams(address ?? '');
+    if (value) params.set(name, value);
+    else params.delete(name);
+    return `?${params}`;
+  };
+  history.replaceState(history.state, '', changed(location.search));
+  // Refresh, another range and another environment keep the order and the filter.
+  for (const link of document.querySelectorAll('.toolbar a')) link.setAttribute('href', changed(link.getAttribute('href')));
+  for (const form of document.querySelectorAll('.toolbar .menu form')) {
+    form.setAttribute('action', changed(form.getAttribute('action')));
+  }
   arrange();
 }
 

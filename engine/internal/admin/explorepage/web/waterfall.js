@@ -6,10 +6,11 @@
  * @typedef {{id: string, service: string, color: string, name: string, kind: string, status: string, message?: string,
  *   scope?: string, depth: number, parent: number, end: number, errorsBelow?: number, offset: number, duration: number,
  *   critical: number, onPath?: boolean, segments?: {From: number, To: number}[], resource: number, attributes?: Fields,
- *   label?: string, skew?: number, events?: {name: string, offset: number, attributes: Fields}[],
+ *   failed?: boolean, busy?: number, label?: string, skew?: number,
+ *   events?: {name: string, offset: number, attributes: Fields}[],
  *   links?: {trace: string, span: string, attributes: Fields}[]}} Span
  */
-/** @typedef {{end: number, text: string, label?: string, offset: number, duration: number}} Run */
+/** @typedef {{end: number, text: string, label?: string, offset: number, duration: number, busy: number}} Run */
 /**
  * @typedef {{id: string, start: number, duration: number, spans: Span[], resources: Fields[],
  *   runs: Record<number, Run>, logsUrl?: string}} Trace
@@ -110,7 +111,7 @@ function describe(trace, span, links) {
   const table = (fields) => element('dl', '', ...fields.map(([key, value]) => field(key, value)));
   const parts = document.createDocumentFragment();
   parts.append(element('h2', '', span.name), element('p', `key ${span.color}`, link(span.service, links.service, { service: span.service })));
-  if (span.status === 'error') parts.append(element('p', 'callout bad', span.message || 'This span failed.'));
+  if (span.failed) parts.append(element('p', 'callout bad', span.message || 'This span failed.'));
   /** @type {Fields} */
   const facts = [['duration', duration(span.duration)], ['start', `+${duration(span.offset)}`], ['waited for', duration(span.critical)],
     ['kind', span.kind], ['status', span.status], ['span ID', span.id], ['scope', span.scope ?? '']];
@@ -177,7 +178,7 @@ class Waterfall {
 
   /** Returns the first failure that has none below it, or else the span that the trace waited for longest. */
   mostTelling() {
-    const failed = this.spans.findIndex((span) => span.status === 'error' && !span.errorsBelow);
+    const failed = this.spans.findIndex((span) => span.failed && !span.errorsBelow);
     if (failed >= 0) return failed;
     const longest = this.spans.reduce((best, span, i) => (span.critical > this.spans[best].critical ? i : best), 0);
     return [...this.runs].find(([first, run]) => first <= longest && longest < run.end)?.[0] ?? longest;
@@ -244,7 +245,7 @@ class Waterfall {
         this.folded.add(selected);
         return selected;
       },
-      e: () => next((i) => spans[i].status === 'error'),
+      e: () => next((i) => Boolean(spans[i].failed)),
       n: () => next((i) => this.matches.has(i)),
       z: () => {
         this.zoomed = this.zoomed === undefined ? selected : undefined;
@@ -350,7 +351,7 @@ class Waterfall {
       label.appendChild(element('span', 'skew', 'clock')).title = `Clock skew: ${skewText(span.skew)}`;
     }
     const row = element('div', `row ${span.color}`, label, this.track(span));
-    row.classList.toggle('error', span.status === 'error' || (isFolded && Boolean(span.errorsBelow)));
+    row.classList.toggle('error', Boolean(span.failed) || (isFolded && Boolean(span.errorsBelow)));
     row.classList.toggle('run', Boolean(run));
     row.classList.toggle('match', this.matches.has(i));
     Object.assign(row, { id: `span-${i}`, role: 'treeitem', ariaLevel: span.depth + 1, ariaSelected: i === this.selected,
@@ -397,7 +398,7 @@ class Waterfall {
       else if (left > right) Object.assign(style, { right: `${100 - left}%`, maxWidth: `${left}%` });
       else Object.assign(style, { left: `${100 - right}%`, maxWidth: `${right}%` });
     }
-    return element('div', 'time', track, element('span', '', duration(span.duration)));
+    return element('div', 'time', track, element('span', '', duration(span.busy ?? span.duration)));
   }
 }
 
