@@ -257,6 +257,7 @@ var actions = map[model.Trouble]string{
 	model.FailsWrites: "Read the log of WHO. The usual causes are a full disk, a wrong certificate and a firewall.",
 	model.Stopping:    "Wait for WHO to restart, and stop nothing else until then.",
 	model.Starting:    "Wait for WHO, and stop nothing else until then. If it takes minutes, read the log.",
+	model.CatchesUp:   "Wait for WHO, and stop nothing else until then. ringctl replicas shows the time that is left.",
 	model.Unready:     "Wait for WHO, and stop nothing else until then. If it takes minutes, read the log.",
 }
 

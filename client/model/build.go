@@ -45,6 +45,8 @@ type Options struct {
 	Probes *Probes
 	// AssumeReady counts an instance of unknown readiness as ready if its gossip node is alive.
 	AssumeReady bool
+	// Unused are the keys of the rings that no tenant uses. A recording has no probes that would tell.
+	Unused []string
 	// Draft may leave out ownership and quorums, which take most of the time. The snapshot is good only for [WithProbes].
 	Draft bool
 }

@@ -31,13 +31,15 @@ const (
 	Stopping Trouble = "stopping"
 	Starting Trouble = "starting"
 	Unready  Trouble = "not-ready"
+	// CatchesUp means that it takes requests, but still copies the spans that it has missed.
+	CatchesUp Trouble = "catching-up"
 	// ReportsErrors means that the requests of its clients fail, and that nothing else explains it.
 	ReportsErrors Trouble = "reports-errors"
 )
 
 func (t Trouble) rank() int {
 	return slices.Index([]Trouble{Down, NoResponse, WrongClock, CutOff, CannotStore, FailsWrites, LostSpans, Stopping,
-		Starting, Unready, ReportsErrors}, t)
+		Starting, Unready, CatchesUp, ReportsErrors}, t)
 }
 
 // spreads reports whether a failure or a restart of a zone or a machine shows as this trouble in its processes.
@@ -102,7 +104,9 @@ func (i *Instance) trouble(r *Ring) Trouble {
 		return Stopping
 	case (i.serves || p != nil) && (i.State == "JOINING" || i.State == "PENDING"):
 		return Starting
-	case i.Readiness == NotReady:
+	case i.Health == CatchingUp:
+		return CatchesUp
+	case i.Readiness == NotReady && !i.serves:
 		return Unready
 	case i.serves || p != nil:
 		return ""

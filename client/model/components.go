@@ -210,7 +210,7 @@ func (c *census) responder(p *Process, spec *product.Component) ComponentProcess
 	out := ComponentProcess{ID: cmp.Or(c.ids[p], TrimNodeSuffix(p.DisplayName())), Addr: cmp.Or(p.Node, p.Host)}
 	out.Pod = c.pods.find(out.ID, p.Node)
 	out.Health, out.waits = Healthy, spec.Waits != "" && strings.Contains(p.NotReady, spec.Waits)
-	if p.NotReady != "" && (out.waits || !p.servesUnready(nil)) {
+	if p.NotReady != "" && !p.isCatchingUp() && (out.waits || !p.servesUnready(nil)) {
 		out.Health, out.Evidence, out.trouble = Unhealthy, "not ready: "+p.NotReady, Unready
 	}
 	return out

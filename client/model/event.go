@@ -62,6 +62,10 @@ const (
 	// Only a journal has these kinds.
 	HeadlineChanged EventKind = "headline"
 	Operated        EventKind = "operation"
+	GapBegan        EventKind = "gap-began"
+	GapEnded        EventKind = "gap-ended"
+	// Restarted stands for all events of an orderly stop and the start after it, in a summary of a history.
+	Restarted EventKind = "restarted"
 )
 
 // String describes the event in one line, without its time.
@@ -70,7 +74,7 @@ func (e Event) String() string {
 	switch {
 	case e.Kind == Operated:
 		return strings.TrimSuffix(fmt.Sprintf("%s %s by %s: %s", e.Action, what, e.Actor, e.Reason), ": ")
-	case e.Kind == HeadlineChanged:
+	case e.Kind == HeadlineChanged, e.Kind == GapBegan, e.Kind == GapEnded:
 		return e.To
 	case e.From != "" && e.To != "":
 		return fmt.Sprintf("%s %s: %s -> %s", e.Kind, what, e.From, e.To)
@@ -90,6 +94,9 @@ type Timeline struct {
 
 // Add returns the changes since the previous snapshot, in a stable order. The first snapshot has no events.
 func (t *Timeline) Add(s *Snapshot) []Event {
+	if s.IsUnrecorded() { // the next snapshot differs from the one before the gap
+		return s.gapEvents()
+	}
 	prev := t.last
 	t.last = s
 	if prev == nil {
@@ -133,6 +140,8 @@ func (e *eventBuilder) changed(kind EventKind, key, id, from, to string, bad boo
 
 func (e *eventBuilder) ring(a, b *Ring) {
 	switch {
+	case cmp.Or(b, a).Unused: // its processes have events in the rings that they serve
+		return
 	case b == nil:
 		e.emit(RingVanished, a.Key, "", "", "", true)
 		return
@@ -202,6 +211,9 @@ func (e *eventBuilder) partitionRing(a, b *PartitionRing) {
 			e.changed(PartitionLock, a.Key, id, LockText(x.Locked), LockText(y.Locked), false)
 		}
 	})
+	if b.Unused { // the states of its partitions matter when a tenant begins to use them, but their owners do not
+		return
+	}
 	e.owners(a, b)
 	e.changed(RingVerdict, a.Key, "", string(a.Verdict), string(b.Verdict), b.Verdict.Rank() > a.Verdict.Rank())
 }

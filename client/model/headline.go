@@ -76,6 +76,9 @@ func HeadlineOf(views ...*Snapshot) Headline {
 	if len(views) == 0 {
 		return Headline{Verdict: Unknown, Writes: MayFail, Queries: MayFail, Text: "no node can be reached"}
 	}
+	if recorded := views[0].headline; recorded != nil && len(views) == 1 {
+		return *recorded
+	}
 	s := Representative(views)
 	h := Headline{Verdict: s.Verdict, Writes: Working, Queries: Working, Causes: s.causes(), Components: s.Components,
 		limited: map[string]*Leeway{}}

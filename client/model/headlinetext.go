@@ -247,6 +247,7 @@ func (t Trouble) predicate(several bool) string {
 		Stopping:      {"is shutting down", "are shutting down"},
 		Starting:      {"is starting", "are starting"},
 		Unready:       {"is not ready", "are not ready"},
+		CatchesUp:     {"is catching up", "are catching up"},
 		ReportsErrors: {"reports errors", "report errors"},
 	}[t]
 	if several {

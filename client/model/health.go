@@ -17,6 +17,8 @@ type Health string
 const (
 	// Healthy instances have a fresh heartbeat, and nothing contradicts it.
 	Healthy Health = "healthy"
+	// CatchingUp instances serve requests, but still copy the spans that they have missed. No stop relies on them.
+	CatchingUp Health = "catching-up"
 	// Unhealthy instances cannot serve requests.
 	Unhealthy Health = "unhealthy"
 	// HealthUnknown means that the evidence is incomplete or contradictory. It never counts as healthy.

@@ -75,7 +75,7 @@ func (s *Snapshot) doubtful(r *Ring) (unready, late []string) {
 	// Over HTTP no node is contacted, and gossip lists a killed one as alive for a while, so the word of the user is not
 	// enough to stop another instance.
 	unready = r.idsWhere(func(i *Instance) bool {
-		return i.serves && (!i.Confirmed() || (i.Readiness == ReadinessGiven && s.Mode == HTTP))
+		return i.isUnconfirmed() || (i.serves && i.Readiness == ReadinessGiven && s.Mode == HTTP)
 	})
 	if timeout := r.possible.timeout; timeout < time.Duration(r.HeartbeatTimeout) {
 		late = r.idsWhere(func(i *Instance) bool { return i.serves && time.Duration(i.HeartbeatAge) > timeout })
@@ -196,6 +196,9 @@ func (j *judge) apply(h *Hypothesis, before *scenario) *scenario {
 		c.down = c.down.with(slices.Concat(h.Stop, h.Remove)...)
 		if c.cautious { // a LEAVING instance may still serve queries, but not for long
 			c.down = c.down.with(j.ring.idsWhere(func(i *Instance) bool { return i.State == "LEAVING" })...)
+		}
+		if len(h.Stop)+len(h.ReadOnly) > 0 { // an instance that catches up needs the others to copy from
+			c.down = c.down.with(j.ring.idsWhere(func(i *Instance) bool { return i.Health == CatchingUp })...)
 		}
 		if c.placed != nil {
 			c.placed = j.view.rearranged(j.ring, c.placed, h)

@@ -26,14 +26,19 @@ const (
 )
 
 // Confirmed reports whether the instance serves requests on positive evidence. Only then does it count for a yes.
-func (i *Instance) Confirmed() bool { return i.serves && i.Readiness != ReadinessUnknown }
+func (i *Instance) Confirmed() bool {
+	return i.serves && i.Readiness != ReadinessUnknown && i.Health != CatchingUp
+}
+
+// isUnconfirmed reports whether the instance looks healthy, but its readiness is unknown.
+func (i *Instance) isUnconfirmed() bool { return i.serves && i.Readiness == ReadinessUnknown }
 
 // Process returns the process of the instance; nil if it has not responded.
 func (i *Instance) Process() *Process { return i.process }
 
 // Unconfirmed returns the instances that look healthy, but whose readiness is unknown.
 func (r *Ring) Unconfirmed() []string {
-	return r.idsWhere(func(i *Instance) bool { return i.serves && !i.Confirmed() })
+	return r.idsWhere((*Instance).isUnconfirmed)
 }
 
 // ReadinessHint names the ways to confirm that instances are ready.
@@ -75,8 +80,9 @@ func (j *instanceJudge) judge(id string, entry *ring.Instance) Instance {
 	case p != nil && (p.NotReady == "" || p.servesUnready(calls)):
 		readiness = Ready
 	case p != nil:
-		if readiness = NotReady; result.serves {
-			result = assessment{health: Unhealthy, evidence: "not ready: " + p.NotReady}
+		readiness = NotReady
+		if result.serves {
+			result = p.assessUnready(j.ring)
 		}
 	case j.options.AssumeReady && node == nodematch.Alive:
 		readiness = ReadinessGiven
@@ -91,6 +97,19 @@ func (j *instanceJudge) judge(id string, entry *ring.Instance) Instance {
 	out.disputed = seenAsFailed && readiness == Ready
 	return out
 }
+
+// assessUnready judges the entry in a ring of a process that responds, but is not ready.
+func (p *Process) assessUnready(r *Ring) assessment {
+	switch {
+	case !p.isCatchingUp():
+		return assessment{health: Unhealthy, evidence: "not ready: " + p.NotReady}
+	case r.spec().Ingesters == nil: // only its ingester lacks something
+		return assessment{health: Healthy, serves: true, evidence: "its ingester is catching up"}
+	}
+	return assessment{health: CatchingUp, serves: true, evidence: "it copies the spans that it has missed"}
+}
+
+func (p *Process) isCatchingUp() bool { return p.Report != nil && p.Report.CatchingUp }
 
 // forgottenAfter is less than gossip needs to declare a node dead and to forget it, and three times the longest default
 // heartbeat period. Without this rule, a dead instance would be of unknown health again from then until its heartbeat

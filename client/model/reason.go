@@ -84,6 +84,8 @@ const (
 	ReasonUnhealthy     ReasonCode = "unhealthy"
 	ReasonHealthUnknown ReasonCode = "health-unknown"
 	ReasonFuture        ReasonCode = "future-heartbeat"
+	// ReasonCatchingUp names instances with the health [CatchingUp].
+	ReasonCatchingUp ReasonCode = "catching-up"
 	// ReasonDuplicateTokens and ReasonDuplicateID mean that instances share tokens, or processes an ID.
 	ReasonDuplicateTokens ReasonCode = "duplicate-tokens"
 	ReasonDuplicateID     ReasonCode = "duplicate-id"

@@ -21,7 +21,8 @@ func (s *Snapshot) fillRings(keys []string, nodes *nodeIndex, reuse reuse) {
 	}
 	short := ringkeys.ShortNames(keys, likely)
 	unused := func(key, productName string) bool {
-		return probes.unused(short[key]) || c.shown(key, specOf(productName, key).Unused)
+		return slices.Contains(c.options.Unused, key) || probes.unused(short[key]) ||
+			c.shown(key, specOf(productName, key).Unused)
 	}
 	for i := range s.Rings {
 		r := &s.Rings[i]

@@ -133,6 +133,9 @@ type Snapshot struct {
 	Note string `json:"note,omitempty"`
 
 	contents *contents
+	// headline and unrecordedUntil are set only in snapshots from a journal.
+	headline        *Headline
+	unrecordedUntil time.Time
 }
 
 // Node is a node of the gossip cluster.

@@ -147,6 +147,9 @@ func (r *Ring) judgeHealth(ps *problems) {
 				len(ids), all, r.withEvidence(ids))
 		}
 	}
+	if ids := with(CatchingUp); len(ids) > 0 {
+		ps.add(ReasonCatchingUp, Warning, ids, "catching up: %s", JoinSome(ids))
+	}
 	if ids := with(Future); len(ids) > 0 {
 		ps.add(ReasonFuture, Warning, ids, "heartbeat from the future: %s", JoinSome(ids))
 	}

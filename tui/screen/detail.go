@@ -186,7 +186,7 @@ func instanceFacts(ring *model.Ring, in *model.Instance, env Env) []fact {
 		heartbeat = age(in.Heartbeat.Sub(env.Now)) + " in the future; later updates are ignored"
 	case model.HealthUnknown:
 		style = warn
-	case model.Healthy:
+	case model.Healthy, model.CatchingUp:
 		style = text
 	case model.Unhealthy, model.NoInstance:
 	}

@@ -33,6 +33,8 @@ func health(t *widget.Theme, h model.Health) (string, string, widget.Style) {
 		return t.Glyph.Good, "healthy", t.Good
 	case model.Unhealthy:
 		return t.Glyph.Bad, "unhealthy", t.Bad
+	case model.CatchingUp:
+		return t.Glyph.Warn, "copying", t.Warn
 	case model.Future:
 		return t.Glyph.Warn, "future", t.Warn
 	case model.HealthUnknown:

@@ -98,7 +98,7 @@ func healthRank(h model.Health) int {
 	switch h {
 	case model.Healthy:
 		return 0
-	case model.Future, model.HealthUnknown:
+	case model.Future, model.HealthUnknown, model.CatchingUp:
 		return 1
 	default:
 		return 2

@@ -66,6 +66,7 @@ var kinds = map[string]any{
 	"StagedChanges":      []change.PlannedChange{},
 
 	"GeneratorTenantList": []client.GeneratorTenant{},
+	"ProcessList":         []client.ProcessStatus{},
 	"ReplicaStatusList":   []client.ReplicaStatus{},
 	"SpanLog":             &ringapi.SpanLog{},
 	"TraceCopyList":       []client.TraceCopy{},

@@ -79,7 +79,8 @@ func meaning(verb string, objects []string) string {
 var synonyms = map[string]map[string]string{
 	"": {"health cluster-info info": "status", "logs log tail follow": "watch", "config ctx use-context": "context",
 		"search query find": "traces search", "restart": "rollout RING", "ui tui dashboard": "top",
-		"diagnose debug": "doctor", "nodes": "members --gossip", "pods instances": "members"},
+		"diagnose debug": "doctor", "nodes": "members --gossip", "instances": "members",
+		"ps pods": "processes"},
 	"traces": {"ls list find query": "traces search", "show describe view cat": "traces get TRACE_ID",
 		"del rm remove": "traces delete TRACE_ID --dry-run"},
 	"context": {"ls get show current get-contexts current-context": "context list",

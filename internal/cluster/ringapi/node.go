@@ -25,6 +25,8 @@ type Node struct {
 	Now time.Time `json:"now,omitzero"`
 	// NotReady is the reason why it serves no requests; "" if it is ready.
 	NotReady string `json:"notReady,omitempty"`
+	// CatchingUp is true if it is not ready only because it still copies spans. It serves requests meanwhile.
+	CatchingUp bool `json:"catchingUp,omitempty"`
 	// Stray is the part of NotReady that says that its bucket belongs to a running cluster which it has not reached.
 	Stray string `json:"stray,omitempty"`
 	// HTTPS is true if its HTTP port uses TLS.
@@ -64,6 +66,8 @@ type Node struct {
 	KeepsRecords bool      `json:"keepsRecords,omitempty"`
 	// KeepsJournal is true if it adds changes to the journal of the cluster.
 	KeepsJournal bool `json:"keepsJournal,omitempty"`
+	// HasRecorded is true if it has recorded the state of the cluster in the journal since its start.
+	HasRecorded bool `json:"hasRecorded,omitempty"`
 	// OutdatedIn names the rings in which it holds spans from before a long outage. Other replicas count in its place.
 	// Only release 0.7.0 sets it.
 	OutdatedIn []string `json:"outdatedIn,omitempty"`

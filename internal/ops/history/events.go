@@ -3,6 +3,7 @@ package history
 import (
 	"io"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/ringctl/ringctl/client/model"
@@ -35,11 +36,13 @@ func Events(r io.Reader, o model.Options, visit func(*model.Snapshot)) ([]model.
 		}
 		latest = e.snapshot.At
 		events = append(events, timeline.Add(e.snapshot)...)
-		if h := e.headline; h != nil && previous != nil && *h != *previous {
+		if h := e.headline; h != nil && previous != nil && h.String() != previous.String() {
 			events = append(events, model.Event{At: latest, Kind: model.HeadlineChanged, From: string(previous.Verdict),
 				To: h.String(), Bad: h.Verdict != model.OK && h.Verdict.Rank() >= previous.Verdict.Rank()})
 		}
-		previous = e.headline
+		if !e.snapshot.IsUnrecorded() {
+			previous = e.headline
+		}
 		if visit != nil {
 			visit(e.snapshot)
 		}
@@ -59,4 +62,10 @@ func eventsOf(op *ringapi.Operation) (events []model.Event) {
 			Reason: model.Printable(op.Reason)})
 	}
 	return events
+}
+
+// verdictOf returns the new verdict of an event of the kind [model.HeadlineChanged].
+func verdictOf(e model.Event) string {
+	verdict, _, _ := strings.Cut(e.To, " ")
+	return verdict
 }

@@ -46,9 +46,7 @@ type line struct {
 	Keys  []keyDelta `json:"keys,omitempty"`
 	// Dropped are removed keys.
 	Dropped []string `json:"dropped,omitempty"`
-	// Headline and Settings are set in a journal. Settings are by the key of the ring.
-	Headline *headline           `json:"headline,omitempty"`
-	Settings map[string]settings `json:"settings,omitempty"`
+	journalFields
 }
 
 type node struct {
@@ -85,9 +83,9 @@ type Writer struct {
 func NewWriter(w io.Writer) *Writer { return &Writer{w: w, state: newState()} }
 
 // Add writes a snapshot. An unchanged one becomes a short line, which records that the cluster was read.
-func (w *Writer) Add(s *model.Snapshot) error { return w.add(s, s.View(), nil, nil) }
+func (w *Writer) Add(s *model.Snapshot) error { return w.add(s, s.View(), journalFields{}) }
 
-func (w *Writer) add(s *model.Snapshot, v *gossip.View, h *headline, rings map[string]settings) error {
+func (w *Writer) add(s *model.Snapshot, v *gossip.View, fields journalFields) error {
 	var out bytes.Buffer
 	enc := json.NewEncoder(&out)
 	if !w.begun {
@@ -101,7 +99,7 @@ func (w *Writer) add(s *model.Snapshot, v *gossip.View, h *headline, rings map[s
 		return fmt.Errorf("record: %w", err)
 	}
 	l.At, l.From, l.Mode, l.Label = s.At.UTC(), s.From, s.Mode, s.Label
-	l.Headline, l.Settings = h, rings
+	l.journalFields = fields
 	if err := enc.Encode(l); err != nil {
 		return fmt.Errorf("record: %w", err)
 	}

@@ -2,8 +2,10 @@ package history
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -26,10 +28,78 @@ const (
 	maxChanges      = 256 << 10
 )
 
+// minGap is the shortest time without a recorder that a reader reports. Noticing a change can take as long.
+const minGap = 15 * time.Second
+
+// journalFields are the fields that only the lines of a journal have.
+type journalFields struct {
+	Headline *headline `json:"headline,omitempty"`
+	// Settings are by the key of the ring. Unused has the keys of the rings that no tenant uses.
+	Settings map[string]settings `json:"settings,omitempty"`
+	Unused   []string            `json:"unused,omitempty"`
+	// Refused and Unresponsive are the addresses of the nodes that the writer has found dead. Gossip takes half a
+	// minute longer to notice that.
+	Refused      []string `json:"refused,omitempty"`
+	Unresponsive []string `json:"unresponsive,omitempty"`
+	// UnwatchedSince is set in the first line after a time without a recorder. It is the zero time if the start of
+	// that time is unknown.
+	UnwatchedSince *time.Time `json:"unwatchedSince,omitempty"`
+}
+
+func journalFieldsOf(s *model.Snapshot) journalFields {
+	h := model.HeadlineOf(s)
+	fields := journalFields{Headline: &headline{h.Verdict, h.Text, h.Writes, h.Queries}, Settings: settingsOf(s)}
+	for i := range s.Rings {
+		if s.Rings[i].Unused {
+			fields.Unused = append(fields.Unused, s.Rings[i].Key)
+		}
+	}
+	for i := range s.PartitionRings {
+		if s.PartitionRings[i].Unused {
+			fields.Unused = append(fields.Unused, s.PartitionRings[i].Key)
+		}
+	}
+	failed := s.Probes().Failed
+	for _, addr := range slices.Sorted(maps.Keys(failed)) {
+		switch failed[addr] {
+		case model.Refused:
+			fields.Refused = append(fields.Refused, addr)
+		case model.Unresponsive:
+			fields.Unresponsive = append(fields.Unresponsive, addr)
+		default: // the fault may be with the writer
+		}
+	}
+	return fields
+}
+
+// applyTo adds what the writer knew to the options of a replay.
+func (f *journalFields) applyTo(o model.Options) model.Options {
+	if f.Headline == nil { // the line is not from a journal
+		return o
+	}
+	o.Unused = f.Unused
+	o.Failed = map[string]model.Contact{}
+	for _, addr := range f.Refused {
+		o.Failed[addr] = model.Refused
+	}
+	for _, addr := range f.Unresponsive {
+		o.Failed[addr] = model.Unresponsive
+	}
+	return withSettings(o, f.Settings)
+}
+
 // headline is the part of [model.Headline] that a journal keeps.
 type headline struct {
 	Verdict model.Verdict `json:"verdict"`
 	Text    string        `json:"text"`
+	Writes  model.Service `json:"writes,omitempty"`
+	Queries model.Service `json:"queries,omitempty"`
+}
+
+// asRecorded returns the headline for a replay. Journals of 0.8.0 have the state of the requests only in the text.
+func (h headline) asRecorded() model.Headline {
+	return model.Headline{Verdict: h.Verdict, Text: model.Printable(h.Text),
+		Writes: cmp.Or(h.Writes, model.MayFail), Queries: cmp.Or(h.Queries, model.MayFail)}
 }
 
 func (h headline) String() string { return string(h.Verdict) + " " + model.Printable(h.Text) }
@@ -84,6 +154,8 @@ type Recording struct {
 type Journal struct {
 	last     *model.Snapshot // as a reader will see it
 	headline headline
+	// unwatchedSince goes into the next line.
+	unwatchedSince *time.Time
 
 	writer *Writer
 	text   *bytes.Buffer
@@ -91,12 +163,20 @@ type Journal struct {
 	base   int // the bytes of the first snapshot
 }
 
+// Resume starts the journal again after a time in which nobody has watched the cluster. lastWatched is the start of
+// that time, or the zero time if it is unknown.
+func (j *Journal) Resume(lastWatched time.Time) {
+	*j = Journal{unwatchedSince: new(lastWatched.UTC())}
+}
+
 // Add returns the current recording with a snapshot added, or nil if the snapshot has no event. Guests such as ringctl
 // are left out, so watching an idle cluster adds nothing.
 func (j *Journal) Add(s *model.Snapshot) (*Recording, error) {
-	view, h, rings := withoutGuests(s.View()), model.HeadlineOf(s), settingsOf(s)
-	now := headline{h.Verdict, h.Text}
-	replayed := model.Build(view, withSettings(model.Options{Now: s.At, Mode: model.Recorded, Previous: j.last}, rings))
+	view := withoutGuests(s.View())
+	fields := journalFieldsOf(s)
+	fields.UnwatchedSince = j.unwatchedSince
+	now := *fields.Headline
+	replayed := model.Build(view, fields.applyTo(model.Options{Now: s.At, Mode: model.Recorded, Previous: j.last}))
 	if j.last != nil && now == j.headline && len(model.Changes(j.last, replayed)) == 0 {
 		return nil, nil
 	}
@@ -104,13 +184,14 @@ func (j *Journal) Add(s *model.Snapshot) (*Recording, error) {
 		j.text, j.start, j.base = new(bytes.Buffer), s.At, 0
 		j.writer = NewWriter(j.text)
 	}
-	if err := j.writer.add(s, view, &now, rings); err != nil {
+	if err := j.writer.add(s, view, fields); err != nil {
 		return nil, err
 	}
 	if j.base == 0 {
 		j.base = j.text.Len()
 	}
 	j.last, j.headline = replayed, now
+	j.unwatchedSince = nil
 	return &Recording{j.start, slices.Clip(j.text.Bytes())}, nil
 }
 

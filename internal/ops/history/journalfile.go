@@ -20,10 +20,38 @@ type JournalFile struct {
 	journal Journal
 	start   time.Time // of the recording at the end of the file
 	written int       // bytes of that recording
+	// watched is the time of the last snapshot. The modification time of the file keeps it for the next process.
+	watched time.Time
+}
+
+// Interrupt notes that the cluster cannot be read. The next snapshot then marks the time since the last one as a gap.
+func (f *JournalFile) Interrupt() {
+	*f = JournalFile{Path: f.Path}
+}
+
+// resume marks the time since the last snapshot of this or an earlier process as a gap.
+func (f *JournalFile) resume() {
+	var lastWatched time.Time
+	if info, err := os.Stat(f.Path); err == nil {
+		lastWatched = info.ModTime()
+	}
+	f.journal.Resume(lastWatched)
 }
 
 // Add appends a snapshot if it has an event. With each new recording, it removes the expired ones.
 func (f *JournalFile) Add(s *model.Snapshot) error {
+	if f.watched.IsZero() {
+		f.resume()
+	}
+	f.watched = s.At
+	if err := f.add(s); err != nil {
+		return err
+	}
+	_ = os.Chtimes(f.Path, s.At, s.At) // if only the owner may do that, a later gap starts at the last event
+	return nil
+}
+
+func (f *JournalFile) add(s *model.Snapshot) error {
 	r, err := f.journal.Add(s)
 	if r == nil {
 		return err

@@ -38,6 +38,9 @@ func (f *Factory) AuditEntry(command, reason string) settings.Entry {
 	if u, err := user.Current(); err == nil {
 		username = u.Username
 	}
+	if named := f.Env.Getenv("RINGCTL_ACTOR"); named != "" { // every CI job runs as root or runner
+		username = named
+	}
 	host, err := os.Hostname()
 	if err != nil {
 		host = "unknown"

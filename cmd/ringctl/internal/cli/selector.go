@@ -33,7 +33,8 @@ func (s *Selector) Empty() bool {
 
 // InstanceStates are the values of --state: states that an instance reports, and judgements of its heartbeat.
 func InstanceStates() []string {
-	return []string{"ACTIVE", "LEAVING", "PENDING", "JOINING", "healthy", "unhealthy", "unknown", "future"}
+	return []string{"ACTIVE", "LEAVING", "PENDING", "JOINING", "healthy", "unhealthy", "unknown", "future",
+		"catching-up"}
 }
 
 // Validate checks the patterns and the states.

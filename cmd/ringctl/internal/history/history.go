@@ -18,6 +18,7 @@ import (
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
 	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/internal/ops/history"
+	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 // NewCommand returns ringctl history.
@@ -106,10 +107,12 @@ func openHistory(ctx context.Context, f *cli.Factory, args []string, since, unti
 		ExtendWrites: cfg.ExtendWrites}}
 	if len(args) > 0 {
 		s.name = args[0]
-		s.ReadCloser, err = os.Open(s.name)
+		file, err := os.Open(s.name)
 		if err != nil {
 			return nil, fmt.Errorf("read history: %w", err)
 		}
+		context.AfterFunc(ctx, func() { _ = file.Close() }) // so that a signal ends the reading of a large file
+		s.ReadCloser = file
 		return s, nil
 	}
 	cl, err := f.Cluster.Client(ctx)
@@ -186,8 +189,14 @@ func (o *replayOptions) run(ctx context.Context, args []string) error {
 	if last == nil {
 		return &model.Error{Code: model.CodeNotFound, Op: "replay " + path, Err: errors.New("no snapshot at or before that time")}
 	}
+	if last.IsUnrecorded() {
+		return &model.Error{Code: model.CodeNotFound, Op: "replay " + path,
+			Err: errors.New("the state at that time is unknown: " + last.Problem)}
+	}
 	o.Out.Source(last)
-	return cmp.Or(o.Out.Print(document.Status(last)), file.partialError())
+	status := document.Status(last)
+	status.Text = o.Out.HeadlineText(new(model.HeadlineOf(last)))
+	return cmp.Or(o.Out.Print(status), file.partialError())
 }
 
 // eventsOptions are the flags of ringctl history show.
@@ -195,6 +204,8 @@ type eventsOptions struct {
 	*cli.Factory
 	since, until string
 	problems     bool
+	operations   bool
+	processes    []string
 }
 
 func newEventsCommand(f *cli.Factory) *cobra.Command {
@@ -202,8 +213,9 @@ func newEventsCommand(f *cli.Factory) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "show [FILE]",
 		Short: "List the events in recorded history",
-		Long: `List the changes in recorded history: instances that joined, left, or changed state or health, partitions, and verdicts. An entry
-that returned after its removal, without having registered again, is reported as resurrected.
+		Long: `List what has happened to processes and partitions. The table has one line for each start, stop, restart and
+failure of a process. -o wide and the formats for programs have every change of every ring instead. An entry that
+returned after its removal, without having registered again, is reported as resurrected.
 
 Without a file, read the journal that a tempod cluster keeps in its bucket. It also has the changes of the headline, and
 who has forgotten, drained or deactivated something, and why. For other products, ringctl serve --journal writes
@@ -215,6 +227,8 @@ such a journal to a file.`,
 	c.Flags().StringVar(&o.since, "since", "", "only events since this `time`: RFC 3339, or an age like 2h")
 	c.Flags().StringVar(&o.until, "until", "", "only events until this `time`: RFC 3339, or an age like 2h")
 	c.Flags().BoolVar(&o.problems, "problems", false, "only events that indicate a problem")
+	c.Flags().BoolVar(&o.operations, "operations", false, "only what people and jobs did, such as a forget or a drain")
+	c.Flags().StringSliceVar(&o.processes, "process", nil, "only events of the processes with these `IDs`")
 	return cli.WithRules(c, cli.UnusedWithFile(cli.ReachFlags))
 }
 
@@ -227,6 +241,7 @@ func (o *eventsOptions) run(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
+	until = humanize.EndAfter(since, until, o.until, o.Env.Now())
 	if !until.IsZero() && since.After(until) {
 		return cli.UsageError("--since is after --until, so no event can match")
 	}
@@ -235,12 +250,32 @@ func (o *eventsOptions) run(ctx context.Context, args []string) error {
 		return err
 	}
 	defer file.Close()
-	found, err := history.Events(file, file.options, nil)
+	var found []model.Event
+	if o.Out.Format.ForPeople() && !o.Out.Format.Wide() {
+		found, err = history.Summary(file, file.options)
+	} else {
+		found, err = history.Events(file, file.options, nil)
+	}
 	if err != nil {
 		return fmt.Errorf("read %s: %w", file.name, err)
 	}
 	found = slices.DeleteFunc(found, func(e model.Event) bool {
-		return e.At.Before(since) || (!until.IsZero() && e.At.After(until)) || (o.problems && !e.Bad)
+		isInRange := !e.At.Before(since) && (until.IsZero() || !e.At.After(until))
+		return !isInRange || !o.selects(&e)
 	})
 	return cmp.Or(o.Out.Print(document.Events(found)), file.partialError())
+}
+
+// selects reports whether an event passes the filters. A gap always does, because it may hide any event.
+func (o *eventsOptions) selects(e *model.Event) bool {
+	switch {
+	case e.Kind == model.GapBegan || e.Kind == model.GapEnded:
+		return true
+	case o.problems && !e.Bad:
+		return false
+	case o.operations && e.Kind != model.Operated:
+		return false
+	}
+	isOfProcess := slices.Contains(o.processes, e.ID) || slices.Contains(o.processes, model.TrimNodeSuffix(e.ID))
+	return len(o.processes) == 0 || isOfProcess
 }

@@ -83,7 +83,9 @@ type journaled struct {
 // Views implements monitor.Cluster.
 func (j journaled) Views(ctx context.Context) ([]*model.Snapshot, error) {
 	views, err := j.Cluster.Views(ctx)
-	if len(views) > 0 && ctx.Err() == nil {
+	if len(views) == 0 {
+		j.file.Interrupt()
+	} else if ctx.Err() == nil {
 		if err := j.file.Add(model.Representative(views)); err != nil {
 			j.out.Message("%v", err)
 		}

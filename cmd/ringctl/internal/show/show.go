@@ -12,6 +12,7 @@ import (
 func Commands(f *cli.Factory) []*cobra.Command {
 	return []*cobra.Command{
 		newStatusCommand(f),
+		newProcessesCommand(f),
 		newMembersCommand(f),
 		newPartitionsCommand(f),
 		newViewsCommand(f),

@@ -171,7 +171,7 @@ func healthClass(h model.Health) string {
 	switch h {
 	case model.Healthy:
 		return "ok"
-	case model.Future, model.HealthUnknown:
+	case model.Future, model.HealthUnknown, model.CatchingUp:
 		return "warn"
 	default:
 		return "bad"

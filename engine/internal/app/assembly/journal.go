@@ -28,7 +28,9 @@ func (e *Engine) openJournal(node *status.Node, ownClient func() (*client.Client
 	e.life.Add("uploads of the journal", store.Run)
 	node.RecordOperation = store.Record
 	if e.frontend != nil {
-		recorder := &journal.Recorder{Store: store, Fingerprint: e.rings.Fingerprint, IsChosen: e.isRecorder(),
+		choice := &recorderChoice{e: e}
+		recorder := &journal.Recorder{Store: store, Fingerprint: e.rings.Fingerprint,
+			IsChosen: choice.isChosen, TakesOver: choice.takesOver,
 			Read: func(ctx context.Context) (*model.Snapshot, error) {
 				own, err := ownClient()
 				if err != nil {
@@ -36,6 +38,7 @@ func (e *Engine) openJournal(node *status.Node, ownClient func() (*client.Client
 				}
 				return own.Snapshot(ctx)
 			}}
+		node.HasRecorded = recorder.HasRecorded
 		e.life.Add("journal", e.rings.AfterJoin(recorder.Run))
 		e.routes.Handle("GET "+ringapi.PathJournal, store)
 	}
@@ -48,18 +51,40 @@ func (e *Engine) openJournal(node *status.Node, ownClient func() (*client.Client
 	}
 }
 
-// isRecorder returns a test for whether this query-frontend records the journal: the one with the lowest instance ID
-// does. A process that has not found its cluster would record that all others are gone, so it waits.
-func (e *Engine) isRecorder() func(context.Context) bool {
-	hasFoundCluster := false
-	return func(ctx context.Context) bool {
-		if e.frontends == nil {
+// recorderChoice decides which query-frontend records the journal. Only the recorder's goroutine uses it.
+type recorderChoice struct {
+	e               *Engine
+	hasFoundCluster bool
+	// hasYielded is true once this process has left the recording to another one.
+	hasYielded bool
+}
+
+// isChosen reports whether this query-frontend has the lowest instance ID. A process that has not found its cluster
+// would record that all others are gone, so it waits.
+func (c *recorderChoice) isChosen(ctx context.Context) bool {
+	if c.e.frontends == nil {
+		return true
+	}
+	c.hasFoundCluster = c.hasFoundCluster || !c.e.rings.Isolated()
+	others, _ := c.e.frontends.Others(ctx) // a node that does not respond records nothing useful
+	yields := slices.ContainsFunc(others, func(f frontends.Frontend) bool {
+		return f.KeepsJournal && f.Instance < c.e.cfg.Instance.ID
+	})
+	c.hasYielded = c.hasYielded || yields
+	return c.hasFoundCluster && !yields
+}
+
+// takesOver reports whether another process has recorded until now. Either this one has seen that itself, or it has
+// just started and finds one that stood in for it. After an outage of all query-frontends, neither is the case.
+func (c *recorderChoice) takesOver(ctx context.Context) bool {
+	if c.hasYielded || c.e.frontends == nil {
+		return c.hasYielded
+	}
+	others, _ := frontends.CallOthers[ringapi.Node](ctx, c.e.frontends, ringapi.NodeRequest{})
+	for _, other := range others {
+		if other.HasRecorded {
 			return true
 		}
-		hasFoundCluster = hasFoundCluster || !e.rings.Isolated()
-		others, _ := e.frontends.Others(ctx) // a node that does not respond records nothing useful
-		return hasFoundCluster && !slices.ContainsFunc(others, func(f frontends.Frontend) bool {
-			return f.KeepsJournal && f.Instance < e.cfg.Instance.ID
-		})
 	}
+	return false
 }

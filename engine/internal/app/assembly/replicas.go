@@ -50,7 +50,7 @@ func (e *Engine) openIngester() error {
 		Expects: func() bool { return slices.Contains(e.limits.WritePaths(), config.PathReplicated) },
 	})
 	e.addReplica(config.TargetIngester, peer.RoleIngester, r, replica.NewIngester(r, instance))
-	e.life.Ready.Add("spans of other ingesters", r.CaughtUp)
+	e.life.Ready.AddCatchUp("spans of other ingesters", r.CaughtUp)
 	e.shutdown.AddIngester(instance, e.rings)
 	e.life.Add("upload of a read-only ingester", func(ctx context.Context) error {
 		return e.uploads.FlushWhileReadOnly(ctx, instance, store)

@@ -65,7 +65,7 @@ func (w *world) read(context.Context) (*model.Snapshot, error) {
 func (w *world) start(dir string) (s *Store, stop func()) {
 	s = Open(&w.bucket, dir, 48*time.Hour, slog.New(slog.DiscardHandler))
 	r := &Recorder{Store: s, Fingerprint: w.ingesters.Load, Read: w.read,
-		IsChosen: func(context.Context) bool { return true }}
+		IsChosen: func(context.Context) bool { return true }, TakesOver: func(context.Context) bool { return false }}
 	ctx, cancel := context.WithCancel(w.t.Context())
 	var running sync.WaitGroup
 	running.Go(func() { _ = s.Run(ctx) })
@@ -146,8 +146,8 @@ func TestEventsSurviveAnOutageAndARestart(t *testing.T) {
 		stop()
 		w.want(Open(&w.bucket, t.TempDir(), 0, s.log), began, false, joined, forget, gone,
 			"instance-resurrected ingester ingester-3: ACTIVE")
-		if files, err := os.ReadDir(dir); err != nil || len(files) > 0 {
-			t.Errorf("got %v and %v on the disk, want nothing", files, err)
+		if files, err := os.ReadDir(dir); err != nil || len(files) != 1 || files[0].Name() != watchedFile {
+			t.Errorf("got %v and %v on the disk, want no recording", files, err)
 		}
 	})
 }
@@ -170,4 +170,47 @@ func TestRetentionKeepsTheStateBeforeTheOldestEvent(t *testing.T) {
 			t.Errorf("got %v, want two recordings and the foreign object", names)
 		}
 	})
+}
+
+func TestATimeWithoutARecorderIsUnknown(t *testing.T) {
+	for name, keepsDisk := range map[string]bool{"same disk": true, "new disk": false} {
+		synctest.Test(t, func(t *testing.T) {
+			w := newWorld(t)
+			dir := t.TempDir()
+			_, stop := w.start(dir)
+			time.Sleep(3 * time.Hour)
+			quiet := time.Now().Add(-time.Hour)
+			stop()
+			outage := time.Now().Add(time.Minute)
+			time.Sleep(2 * time.Minute)
+			if !keepsDisk {
+				dir = t.TempDir()
+			}
+			s, stop := w.start(dir)
+			defer stop()
+
+			// Without the disk, nothing tells the quiet hours from the outage.
+			for at, want := range map[time.Time]bool{quiet: !keepsDisk, outage: true, time.Now(): false} {
+				if got := w.replay(s, at).IsUnrecorded(); got != want {
+					t.Errorf("%s: the state at %s is unknown: got %t", name, at, got)
+				}
+			}
+		})
+	}
+}
+
+// replay returns the last snapshot until a time, from the part of the journal that is served for that time.
+func (w *world) replay(s *Store, at time.Time) (last *model.Snapshot) {
+	seconds := strconv.FormatInt(at.Unix(), 10)
+	response := httptest.NewRecorder()
+	s.ServeHTTP(response, httptest.NewRequest("GET", "/?since="+seconds+"&until="+seconds, nil))
+	for snapshot, err := range history.Read(response.Body, model.Options{}) {
+		if err != nil {
+			w.t.Fatal(err)
+		}
+		if !snapshot.At.After(at) {
+			last = snapshot
+		}
+	}
+	return last
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
+	"sync/atomic"
 	"time"
 
 	"github.com/ringctl/ringctl/client/model"
@@ -15,6 +16,7 @@ import (
 // have had time to react, and otherwise once a minute.
 const (
 	checkEvery   = time.Second
+	noteEvery    = 10 * time.Second
 	readAgain    = 10 * time.Second
 	readAtLeast  = time.Minute
 	pausePerNode = 20 * time.Millisecond
@@ -28,19 +30,38 @@ type Recorder struct {
 	Fingerprint func() uint64
 	// IsChosen reports whether this process is the one that records. Two that record for a while do no harm.
 	IsChosen func(context.Context) bool
-	Read     func(context.Context) (*model.Snapshot, error)
+	// TakesOver reports whether another process has recorded until this one was chosen. If not, there is a gap.
+	TakesOver func(context.Context) bool
+	Read      func(context.Context) (*model.Snapshot, error)
 
-	journal history.Journal
-	cleaned time.Time
+	journal     history.Journal
+	state       recorderState
+	cleaned     time.Time
+	hasRecorded atomic.Bool
 }
+
+type recorderState int
+
+const (
+	standingBy  recorderState = iota // it has just started, or another process is chosen
+	watching                         // its last reading has succeeded
+	interrupted                      // its last reading has failed
+)
+
+// HasRecorded reports whether this process has recorded since its start. It is safe for concurrent use.
+func (r *Recorder) HasRecorded() bool { return r.hasRecorded.Load() }
 
 // Run records until ctx ends.
 func (r *Recorder) Run(ctx context.Context) error {
 	var seen uint64
-	var due time.Time
+	var due, noted time.Time
 	writer := rand.Text()[:8]
 	for pause := checkEvery; clock.Sleep(ctx, pause) == nil; {
 		pause = checkEvery
+		if r.state == watching && time.Since(noted) >= noteEvery {
+			noted = time.Now()
+			r.Store.noteWatched()
+		}
 		switch current := r.Fingerprint(); {
 		case current != seen:
 			seen, due = current, time.Now().Add(readAgain)
@@ -50,17 +71,36 @@ func (r *Recorder) Run(ctx context.Context) error {
 			due = time.Now().Add(readAtLeast)
 		}
 		if !r.IsChosen(ctx) {
-			r.journal = history.Journal{} // the other process continues from its own state
+			r.state = standingBy
 			continue
 		}
+		r.prepare(ctx)
 		nodes, err := r.record(ctx, writer)
-		if err != nil && ctx.Err() == nil {
+		r.state = watching
+		if err == nil {
+			r.hasRecorded.Store(true)
+		} else if ctx.Err() == nil {
 			r.Store.log.Warn("the state of the cluster cannot be added to the journal", "err", err)
-			r.journal, due = history.Journal{}, time.Now().Add(readAgain)
+			r.state = interrupted
+			due = time.Now().Add(readAgain)
 		}
 		pause = max(checkEvery, time.Duration(nodes)*pausePerNode)
 	}
+	if r.state == watching {
+		r.Store.noteWatched()
+	}
 	return nil
+}
+
+// prepare starts a new recording unless this process has also made the last reading.
+func (r *Recorder) prepare(ctx context.Context) {
+	switch {
+	case r.state == watching:
+	case r.state == standingBy && r.TakesOver(ctx):
+		r.journal = history.Journal{}
+	default:
+		r.journal.Resume(r.Store.lastWatched())
+	}
 }
 
 // record reads the cluster once, and returns the number of its nodes.

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -51,10 +52,10 @@ func (s *Store) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set(ringapi.JournalMissing, "the events in the bucket, which cannot be read")
 	}
 	names = slices.Compact(slices.Sorted(slices.Values(slices.AppendSeq(names, maps.Keys(waiting)))))
-	names = slices.DeleteFunc(names[firstNeeded(names, time.Unix(since, 0)):], func(name string) bool {
-		start, _ := startOf(name)
-		return until != 0 && start.Unix() > until
-	})
+	names = names[firstNeeded(names, time.Unix(since, 0)):]
+	if until != 0 {
+		names = names[:endOfNeeded(names, until)]
+	}
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 	w.Header().Set("X-Content-Type-Options", "nosniff")
 	for batch := range slices.Chunk(names, concurrentReads) {
@@ -69,6 +70,17 @@ func (s *Store) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			}
 		}
 	}
+}
+
+// endOfNeeded returns the number of recordings that the events until a time need. That includes the next recording of
+// rings, because only its first line says whether the time was in a gap.
+func endOfNeeded(names []string, until int64) int {
+	for i, name := range names {
+		if start, _ := startOf(name); strings.HasSuffix(name, kindRings) && start.Unix() > until {
+			return i + 1
+		}
+	}
+	return len(names)
 }
 
 func (s *Store) readAll(ctx context.Context, names []string, waiting map[string][]byte) ([][]byte, error) {

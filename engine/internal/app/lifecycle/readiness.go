@@ -11,6 +11,7 @@ import (
 type Readiness struct {
 	mu       sync.Mutex
 	checks   []readyCheck
+	catchUps []readyCheck
 	warnings []readyCheck
 	draining bool
 }
@@ -25,6 +26,14 @@ func (r *Readiness) Add(name string, check func() error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.checks = append(r.checks, readyCheck{name, check})
+}
+
+// AddCatchUp adds a check that must pass for the process to be ready, although it serves requests before. Such a check
+// holds up a rollout.
+func (r *Readiness) AddCatchUp(name string, check func() error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.catchUps = append(r.catchUps, readyCheck{name, check})
 }
 
 // AddWarning adds a check whose failure appears in the response, while the process stays ready.
@@ -50,13 +59,22 @@ func (r *Readiness) Stopping() bool {
 
 // Err returns nil if the process is ready, and otherwise the reason.
 func (r *Readiness) Err() error {
+	_, err := r.State()
+	return err
+}
+
+// State is [Readiness.Err], and also reports whether only checks of [Readiness.AddCatchUp] fail.
+func (r *Readiness) State() (isCatchingUp bool, _ error) {
 	r.mu.Lock()
 	checks, draining := r.checks, r.draining
+	catchUps := r.catchUps
 	r.mu.Unlock()
 	if draining {
-		return errors.New("application is stopping")
+		return false, errors.New("application is stopping")
 	}
-	return runChecks(checks)
+	failed := runChecks(checks)
+	behind := runChecks(catchUps)
+	return failed == nil && behind != nil, errors.Join(failed, behind)
 }
 
 func runChecks(checks []readyCheck) error {

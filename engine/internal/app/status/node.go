@@ -58,6 +58,8 @@ type Node struct {
 	Frontend      *frontend.Frontend
 	// RecordOperation adds a change to the journal.
 	RecordOperation func(ringapi.Operation) error
+	// HasRecorded serves [ringapi.Node].HasRecorded. It is nil unless the process can record the journal.
+	HasRecorded func() bool
 	// AnswerQueries serves [ringapi.NodeRequest].Queries.
 	AnswerQueries func(json.RawMessage) (any, error)
 }
@@ -131,13 +133,15 @@ func (p *Node) describeNode(settings string, leases []ringapi.Lease) ringapi.Nod
 		Ingesters: p.describeIngesters(), Phases: p.describePhases(), KeepsRecords: p.followsReplicas(),
 		Lookback: horizon.Lookback(p.Config).Seconds(), BlockDelay: p.Config.Storage.Trace.Poll.Seconds(),
 	}
-	if err := p.Process.Ready.Err(); err != nil {
+	if isCatchingUp, err := p.Process.Ready.State(); err != nil {
 		n.NotReady = err.Error()
+		n.CatchingUp = isCatchingUp
 		if stray, ok := errors.AsType[ringapi.StrayError](err); ok {
 			n.Stray = stray.Error()
 		}
 	}
 	n.Progress, n.KeepsJournal = p.Risks.Progress(), p.RecordOperation != nil
+	n.HasRecorded = p.HasRecorded != nil && p.HasRecorded()
 	if p.Receiver != nil {
 		n.Arrivals = p.Receiver.Arrivals()
 		if a, ok := p.Receiver.Addr(receiver.OTLPHTTP).(*net.TCPAddr); ok {
