@@ -93,7 +93,7 @@ func TestExamplesParse(t *testing.T) {
 			}
 		}
 	})
-	for _, topic := range topics() {
+	for _, topic := range topics(false) {
 		for _, line := range strings.Split(topic.text, "\n  ringctl ")[1:] {
 			line, _, _ = strings.Cut(line, "\n")
 			parses(t, "help "+topic.name, line)

@@ -85,7 +85,7 @@ func TestHelpHasExamples(t *testing.T) {
 // TestEveryFlagHasATopic checks that `ringctl help TOPIC` shows each flag of all commands, in exactly one topic.
 func TestEveryFlagHasATopic(t *testing.T) {
 	var pages strings.Builder
-	for _, topic := range topics() {
+	for _, topic := range topics(false) {
 		env, out, errs := testEnv("help", topic.name)
 		if code := Run(t.Context(), env); code != 0 {
 			t.Fatalf("help %s: got exit code %d, want 0\n%s", topic.name, code, errs)

@@ -19,6 +19,7 @@ func newManCommand(f *cli.Factory) *cobra.Command {
 		Example: "  ringctl man | man -l -\n  ringctl man --dir /usr/local/share/man/man1",
 		RunE: func(c *cobra.Command, _ []string) error {
 			c.Root().DisableAutoGenTag = true
+			c.Root().Long += "\n\n" + exitCodes()                // a manual page has no topics
 			date := time.Date(2026, 11, 1, 0, 0, 0, 0, time.UTC) // fixed, so that builds are reproducible
 			header := &doc.GenManHeader{Title: "RINGCTL", Section: "1", Date: &date, Source: "ringctl", Manual: "ringctl manual"}
 			if dir != "" {

@@ -1,13 +1,8 @@
 package command
 
 import (
-	"fmt"
-	"slices"
-	"strings"
-
 	"github.com/spf13/cobra"
 
-	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/internal/change"
 	"github.com/ringctl/ringctl/cmd/ringctl/internal/check"
 	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
@@ -18,16 +13,9 @@ import (
 	"github.com/ringctl/ringctl/cmd/ringctl/internal/traces"
 )
 
-const rootLong = `ringctl shows and operates the hash rings of tempod, Tempo, Mimir, Loki, Pyroscope and Cortex.
-
-It reads the complete state of one node through the gossip port, without joining the cluster, and computes health,
-ownership and quorum. Changes are checked first, sent to every reachable node, and read back until all nodes agree.
-
-ringctl connects to the first of these that is set:
-  --seeds, --http, --kube, --etcd or --consul
-  RINGCTL_SEEDS, RINGCTL_HTTP, RINGCTL_KUBE, RINGCTL_ETCD or RINGCTL_CONSUL
-  the current context (ringctl context use NAME)
-  127.0.0.1:7946`
+const rootLong = `ringctl reads the complete state of one node through the gossip port, without joining the cluster,
+and computes health, ownership and quorum. Changes are checked first, sent to every reachable node, and read back
+until all nodes agree.`
 
 const rootExample = `  ringctl status                                   one line per ring
   ringctl members ingester -o wide                 instances with state, health and ownership
@@ -40,8 +28,8 @@ const rootExample = `  ringctl status                                   one line
 func newRootCommand(f *cli.Factory) *cobra.Command {
 	root := &cobra.Command{
 		Use:           "ringctl",
-		Short:         "Show and operate the hash rings of a cluster",
-		Long:          rootLong + "\n\n" + exitCodes(),
+		Short:         "Show and operate the hash rings of tempod, Tempo, Mimir, Loki, Pyroscope and Cortex",
+		Long:          rootLong,
 		Example:       rootExample,
 		Version:       readBuild().Version,
 		SilenceErrors: true,
@@ -56,7 +44,6 @@ func newRootCommand(f *cli.Factory) *cobra.Command {
 		CompletionOptions: cobra.CompletionOptions{DisableDefaultCmd: true},
 	}
 	if f.Env.Plugin {
-		root.Long = strings.Replace(root.Long, "  the current context (ringctl context use NAME)\n  127.0.0.1:7946", "  the current namespace of kubectl", 1)
 		root.Annotations = map[string]string{cobra.CommandDisplayNameAnnotation: "kubectl ring"}
 	}
 	root.SetFlagErrorFunc(flagError)
@@ -67,9 +54,9 @@ func newRootCommand(f *cli.Factory) *cobra.Command {
 
 	addGroup(root, "show", "Show:", append(show.Commands(f), history.NewCommand(f))...)
 	addGroup(root, "check", "Check:", check.Commands(f, unknownCommand)...)
-	addGroup(root, "change", "Change:", change.Commands(f)...)
+	addGroup(root, "change", "Change:", append(change.Commands(f), guard.NewCommand(f))...)
 	addGroup(root, "traces", "Traces:", traces.NewCommand(f), traces.NewQueriesCommand(f))
-	addGroup(root, "other", "Other:", show.NewServeCommand(f), contexts.NewCommand(f), guard.NewCommand(f),
+	addGroup(root, "other", "Other:", show.NewServeCommand(f), contexts.NewCommand(f),
 		newVersionCommand(f), newCompletionCommand(f), newManCommand(f))
 	addGroup(root, "other", "", f.Env.Extra...)
 	root.RunE = func(c *cobra.Command, _ []string) error { return c.Help() }
@@ -90,7 +77,7 @@ func newRootCommand(f *cli.Factory) *cobra.Command {
 		cli.UnusedWith("wait", "no-wait"),
 		cli.Own(cli.Unused(cli.FormatFlags+" from")),
 		cli.UnusedWith("tls-ca tls-cert tls-key", "tls-cluster-secret tls-kube-secret"))
-	addTopics(root)
+	addTopics(root, f.Env.Plugin)
 	return root
 }
 
@@ -103,18 +90,6 @@ func addGroup(root *cobra.Command, id, title string, commands ...*cobra.Command)
 		c.GroupID = id
 		root.AddCommand(c)
 	}
-}
-
-// exitCodes returns the table of exit codes for the help.
-func exitCodes() string {
-	var b strings.Builder
-	b.WriteString("Exit codes:\n")
-	codes := model.Codes()
-	slices.SortFunc(codes, func(a, b model.Code) int { return a.Exit() - b.Exit() })
-	for _, c := range codes {
-		fmt.Fprintf(&b, "  %-4d %s\n", c.Exit(), c.Meaning())
-	}
-	return strings.TrimSuffix(b.String(), "\n")
 }
 
 // checkArguments makes all commands below c check their arguments against their subcommands or their usage line.
@@ -131,30 +106,35 @@ func checkArguments(c *cobra.Command) {
 	}
 }
 
-// helpTemplate prints the description first, then examples, then flags.
-const helpTemplate = `{{with (or .Long .Short)}}{{. | trimTrailingWhitespaces}}
+// helpTemplate starts with one sentence. What a reader wants next follows: the commands of a group, and then examples.
+// Details and flags come last.
+const helpTemplate = `{{.Short}}.
+{{if .HasAvailableSubCommands}}` + commandsTemplate + `
+{{end}}{{if .HasExample}}
+Examples:
+{{.Example}}
+{{end}}{{with .Long}}
+{{. | trimTrailingWhitespaces}}
+{{end}}
+{{.UsageString}}`
 
-{{end}}{{.UsageString}}`
+const commandsTemplate = `{{$cmds := .Commands}}{{if eq (len .Groups) 0}}
+Commands:{{range $cmds}}{{if .IsAvailableCommand}}
+  {{rpad .Name .NamePadding}} {{.Short}}{{end}}{{end}}{{else}}{{range $n, $group := .Groups}}{{if $n}}
+{{end}}
+{{.Title}}{{range $cmds}}{{if (and (eq .GroupID $group.ID) (or .IsAvailableCommand (eq .Name "help")))}}
+  {{rpad .Name .NamePadding}} {{.Short}}{{end}}{{end}}{{end}}{{end}}`
 
 // usageTemplate lists the flags of the command itself. For the flags of all commands, it points to the topics.
-const usageTemplate = `{{if .HasExample}}Examples:
-{{.Example}}
-
-{{end}}Usage:{{if .Runnable}}
+const usageTemplate = `Usage:{{if .Runnable}}
   {{.UseLine}}{{end}}{{if .HasAvailableSubCommands}}
-  {{.CommandPath}} [command]{{end}}{{if .HasAvailableSubCommands}}{{$cmds := .Commands}}{{if eq (len .Groups) 0}}
-
-Commands:{{range $cmds}}{{if .IsAvailableCommand}}
-  {{rpad .Name .NamePadding}} {{.Short}}{{end}}{{end}}{{else}}{{range $group := .Groups}}
-
-{{.Title}}{{range $cmds}}{{if (and (eq .GroupID $group.ID) (or .IsAvailableCommand (eq .Name "help")))}}
-  {{rpad .Name .NamePadding}} {{.Short}}{{end}}{{end}}{{end}}{{end}}{{end}}{{if .HasAvailableLocalFlags}}
+  {{.CommandPath}} [command]{{end}}{{if .HasAvailableLocalFlags}}
 
 Flags:
 {{or (index .Annotations "` + commonFlagsAnnotation + `") .LocalFlags.FlagUsages | trimTrailingWhitespaces}}
 {{- end}}{{if .HasHelpSubCommands}}
 
-More flags, by topic (ringctl help TOPIC):{{range .Commands}}{{if .IsAdditionalHelpTopicCommand}}
+More, by topic (ringctl help TOPIC):{{range .Commands}}{{if .IsAdditionalHelpTopicCommand}}
   {{rpad .Name .NamePadding}} {{.Short}}{{end}}{{end}}{{end}}{{if .HasAvailableInheritedFlags}}
 
 For the flags of all commands, run ringctl help with a topic: connecting, tls, settings or output.{{end}}

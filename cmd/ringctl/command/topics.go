@@ -1,10 +1,14 @@
 package command
 
 import (
+	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/ringctl/ringctl/client/model"
 )
 
 // commonFlags are the flags in the help of ringctl itself. The other flags of all commands are in the topics.
@@ -13,11 +17,15 @@ const commonFlags = "context kube namespace seeds label output help version"
 // commonFlagsAnnotation is the annotation of the root command that holds the help for [commonFlags].
 const commonFlagsAnnotation = "ringctl common flags"
 
-// topic is a page of `ringctl help` about some of the flags that all commands have.
+// topic is a page of `ringctl help` about something that all commands have, such as some of their flags.
 type topic struct{ name, short, text, flags string }
 
 // topics returns the pages. TestEveryFlagHasATopic checks that they leave out no flag.
-func topics() []topic {
+func topics(isPlugin bool) []topic {
+	fallbacks := "  the current context (ringctl context use NAME)\n  127.0.0.1:7946"
+	if isPlugin {
+		fallbacks = "  the current namespace of kubectl"
+	}
 	return []topic{{
 		name: "connecting", short: "Reach a cluster by gossip, Kubernetes, HTTP, etcd or Consul",
 		text: `Tell ringctl where the rings are with one of these flags:
@@ -32,7 +40,12 @@ To type the flags only once, save them as a context:
   ringctl context set prod --kube tempo --read-only
   ringctl context use prod
 
-A flag overrides its environment variable, such as RINGCTL_SEEDS, and the variable overrides the context.`,
+A flag overrides its environment variable, such as RINGCTL_SEEDS, and the variable overrides the context.
+ringctl connects to the first of these that is set:
+
+  --seeds, --http, --kube, --etcd or --consul
+  RINGCTL_SEEDS, RINGCTL_HTTP, RINGCTL_KUBE, RINGCTL_ETCD or RINGCTL_CONSUL
+` + fallbacks,
 		flags: "context kube namespace kube-selector seeds label http etcd consul kv-prefix from timeout " +
 			"http-port lease-store kafka-config",
 	}, {
@@ -56,16 +69,21 @@ the processes. If it cannot reach their HTTP ports, it refuses what might be uns
   ringctl status -o json
   ringctl members ingester --state unhealthy -o name`,
 		flags: "output no-headers color quiet",
+	}, {
+		name: "exit-codes", short: "Tell from the exit code what has happened", text: exitCodes(),
 	}}
 }
 
 // addTopics adds the topics to the root command, whose flags must be complete.
-func addTopics(root *cobra.Command) {
+func addTopics(root *cobra.Command, isPlugin bool) {
 	root.InitDefaultHelpFlag()
 	root.InitDefaultVersionFlag()
 	root.Annotations[commonFlagsAnnotation] = describeFlags(root, commonFlags)
-	for _, t := range topics() {
-		c := &cobra.Command{Use: t.name, Short: t.short, Long: t.text + "\n\nFlags:\n" + describeFlags(root, t.flags)}
+	for _, t := range topics(isPlugin) {
+		c := &cobra.Command{Use: t.name, Short: t.short, Long: t.text}
+		if t.flags != "" {
+			c.Long += "\n\nFlags:\n" + describeFlags(root, t.flags)
+		}
 		c.SetHelpTemplate("{{.Long}}\n")
 		root.AddCommand(c)
 	}
@@ -80,4 +98,16 @@ func describeFlags(c *cobra.Command, names string) string {
 		}
 	}
 	return strings.TrimRight(selected.FlagUsages(), "\n")
+}
+
+// exitCodes returns the table of exit codes for the help.
+func exitCodes() string {
+	var b strings.Builder
+	b.WriteString("Exit codes:\n")
+	codes := model.Codes()
+	slices.SortFunc(codes, func(a, b model.Code) int { return a.Exit() - b.Exit() })
+	for _, c := range codes {
+		fmt.Fprintf(&b, "  %-4d %s\n", c.Exit(), c.Meaning())
+	}
+	return strings.TrimSuffix(b.String(), "\n")
 }
