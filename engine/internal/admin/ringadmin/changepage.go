@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 
@@ -35,7 +36,11 @@ type checkRow struct {
 // withForms returns the handlers of a page whose address or body may name a change.
 func (c *Console) withForms(title string, read formReader, page http.HandlerFunc) (get, post http.HandlerFunc) {
 	get = func(w http.ResponseWriter, r *http.Request) {
+		// Another process behind the same address does not know the result. It shows the ring, which has the change.
+		made, isResult := c.results.find(r.URL.Query().Get("result"))
 		switch q, err := read(r.URL.Query()); {
+		case isResult:
+			c.showResult(w, r, title, made)
 		case err != nil:
 			c.fail(w, r, title, err)
 		case q == nil:
@@ -66,6 +71,21 @@ func (c *Console) showForm(w http.ResponseWriter, r *http.Request, title string,
 		status = ringapi.StatusOf(page.Err.Code).HTTP
 	}
 	c.render(w, status, "change.html", page)
+}
+
+// showResult shows a change that has been made.
+func (c *Console) showResult(w http.ResponseWriter, r *http.Request, title string, made shownResult) {
+	page := c.changePageOf(r, title, &request{key: made.key, subject: made.subject}, made.result.Plan)
+	page.Result = made.result
+	if page.Everywhere != "" {
+		page.Everywhere = "?" + url.Values{"forget": {made.result.Plan.Steps[0].ID}, "everywhere": {"true"}}.Encode()
+	}
+	for i := range page.Checks {
+		if page.Checks[i].Level == client.Refuse {
+			page.Checks[i].Level = "forced"
+		}
+	}
+	c.render(w, http.StatusOK, "change.html", page)
 }
 
 // lookWith reads the cluster for a caller who has shown no credential. Such a reading asks every node, so only one
@@ -119,8 +139,8 @@ func seenOf(p *client.Plan) string {
 	return fmt.Sprintf("%x", h.Sum(nil)[:8])
 }
 
-// submit makes the change of a form. A person gets the result, or the form again. A script that posts dskit's fields
-// gets dskit's redirect.
+// submit makes the change of a form. A person is led to the result, or gets the form again. A script that posts
+// dskit's fields gets dskit's redirect.
 func (c *Console) submit(w http.ResponseWriter, r *http.Request, title string, read formReader) {
 	q, err := readForm(w, r, read)
 	actor, denied := c.authorize(r)
@@ -138,14 +158,8 @@ func (c *Console) submit(w http.ResponseWriter, r *http.Request, title string, r
 	case err != nil:
 		c.fail(w, r, title, err)
 	case wasShown:
-		page := c.changePageOf(r, title, q, result.Plan)
-		page.Result = result
-		for i := range page.Checks {
-			if page.Checks[i].Level == client.Refuse {
-				page.Checks[i].Level = "forced"
-			}
-		}
-		c.render(w, http.StatusOK, "change.html", page)
+		w.Header().Set("Location", "?result="+c.results.add(q, result))
+		w.WriteHeader(http.StatusSeeOther)
 	default:
 		w.Header().Set("Location", "#")
 		w.WriteHeader(http.StatusFound)

@@ -122,6 +122,7 @@ type Console struct {
 	parts   map[string]*PartitionRing // by name and by key
 	// changing is held during a change, and looking while the cluster is read for a caller without a credential.
 	changing, looking slowlock.Mutex
+	results           results
 }
 
 // New returns a console. reg may be nil.

@@ -33,6 +33,13 @@ func (s *stage) press(typed pairs) string {
 	req.Header.Set("Accept", "text/html")
 	rec := httptest.NewRecorder()
 	s.http.ServeHTTP(rec, req)
+	if strings.Contains(rec.Body.String(), "Done.") {
+		return "a reload of this result would post the form again"
+	}
+	if rec.Code == http.StatusSeeOther {
+		path, _, _ := strings.Cut(s.form, "?")
+		rec = s.get(path+rec.Header().Get("Location"), "text/html")
+	}
 	return s.readForm(rec)
 }
 

@@ -40,12 +40,22 @@ try {
     const boxes = await Promise.all((await page.locator('td a').all()).map(link => link.boundingBox()));
     check(`${path} has its controls in sight`, boxes.length > 0 && boxes.every(box => box && box.x + box.width < 1280));
   }
+  const phone = await browser.newPage({ javaScriptEnabled: false, viewport: { width: 375, height: 700 } });
+  for (const [path, parts] of [['/partition-ring', 'td a, td.next'], ['/ingester/ring', 'td a'],
+    ['/ingester/ring?forget=ingester-zone-b-1', 'td, button']]) {
+    await phone.goto(base + path);
+    const boxes = await Promise.all((await phone.locator(parts).all()).map(part => part.boundingBox()));
+    check(`${path} fits a phone`, boxes.length > 0 && boxes.every(box => box && box.x + box.width <= 375));
+    if (pictures) await phone.screenshot({ path: `${pictures}/phone${path.replaceAll(/\W/g, '-')}.png`, fullPage: true });
+  }
   await page.locator('tr', { hasText: 'ingester-zone-b-1' }).getByText('Forget…').click();
   check('the form shows the checks before its button', await shows('older than the timeout'));
   await submit('this is not the token');
   check('a wrong token is refused in words', await shows('wrong token'));
   await submit(token);
   check('the result is shown', await shows('Done. 1 of 1 nodes'));
+  const reloaded = await page.reload();
+  check('a reload posts nothing', reloaded?.request().method() === 'GET' && await shows('Done. 1 of 1 nodes'));
   await page.getByText('Back to the ring').click();
   check('and the member is gone from the ring', !(await shows('ingester-zone-b-1')));
 
