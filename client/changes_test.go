@@ -37,14 +37,16 @@ func TestNoChangeBreaksARequest(t *testing.T) {
 			}
 		}
 	}
-	for _, action := range []client.Action{client.Forget, client.DrainInstance, client.Activate, client.Deactivate} {
+	for _, action := range []client.Action{client.Forget, client.DrainInstance, client.Activate, client.Deactivate,
+		client.RemovePartition, client.RemoveOwner} {
 		if passed[action] == 0 {
 			t.Errorf("no cluster allowed %s", action)
 		}
 	}
 }
 
-// varyPartitions adds a partition, takes some owners away, and lets more of them fail than [randomWorld] does.
+// varyPartitions adds a partition, takes some owners away, and lets more of them fail than [randomWorld] does. Some
+// partitions get an owner whose instance has been forgotten.
 func (w *world) varyPartitions(rng *rand.Rand) {
 	if w.partitionKey == "" {
 		return
@@ -60,6 +62,9 @@ func (w *world) varyPartitions(rng *rand.Rand) {
 		p.owners = append(p.owners, m.id)
 		m.dead = m.dead || rng.IntN(6) == 0
 	}
+	if p := &w.partitions[rng.IntN(len(w.partitions))]; rng.IntN(4) == 0 {
+		p.owners = append(p.owners, "forgotten-9")
+	}
 }
 
 // change is a change of a world, with the checks that ringctl has for it.
@@ -70,7 +75,7 @@ type change struct {
 	after   *world
 }
 
-// changes returns all changes that are possible in the world.
+// changes returns the changes that are possible in the world. Locks are left out, because no request reads them.
 func (w *world) changes(t *testing.T) (out []change) {
 	view := w.snapshot()
 	for _, m := range w.members {
@@ -88,6 +93,15 @@ func (w *world) changes(t *testing.T) (out []change) {
 	states := map[client.Action]partition.State{client.Activate: partition.Active,
 		client.Deactivate: partition.Inactive, client.RemovePartition: partition.Deleted}
 	for n, p := range w.partitions {
+		for i, owner := range p.owners {
+			checks, err := client.PartitionChecks(view, client.PartitionRequest{Owner: owner, Action: client.RemoveOwner})
+			if err != nil {
+				t.Fatalf("remove the owner %s in %+v: %v", owner, *w, err)
+			}
+			after := w.changed(func(*member) {})
+			after.partitions[n].owners = slices.Delete(slices.Clone(p.owners), i, i+1)
+			out = append(out, change{client.RemoveOwner, owner, checks, after})
+		}
 		for _, action := range []client.Action{client.Activate, client.Deactivate, client.RemovePartition} {
 			checks, err := client.PartitionChecks(view, client.PartitionRequest{Partition: int32(n), Action: action})
 			if err != nil {

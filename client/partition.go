@@ -6,12 +6,14 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"time"
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
+	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
 // PartitionRequest describes a change of a partition ring.
@@ -77,6 +79,9 @@ func (c *Client) planPartition(ctx context.Context, r *planViews, req PartitionR
 			p.Checks = append(p.Checks, Check{Name: "kafka", Level: Refuse, ID: step.ID, Text: text})
 		}
 	}
+	if (req.Action == Activate || req.Action == Deactivate) && !step.Skip {
+		p.Checks = withTopicCheck(p.Checks, target, req, c.topic.Unwritable(ctx, r.All[0], target))
+	}
 	step.Undo = inverses[req.Action]
 	p.partition = &req
 	if req.Action == Activate {
@@ -90,6 +95,31 @@ func (c *Client) planPartition(ctx context.Context, r *planViews, req PartitionR
 		p.Danger, p.Confirm = Severe, step.ID
 	}
 	return p, nil
+}
+
+// withTopicCheck refuses a change of state that would move writes to one of the partitions to which Kafka takes none.
+func withTopicCheck(checks []Check, ring *model.PartitionRing, req PartitionRequest, unwritable []int32) []Check {
+	isUnwritable := slices.Contains(unwritable, req.Partition)
+	var failing []string
+	if req.Action == Activate && isUnwritable {
+		failing = append(failing, strconv.Itoa(int(req.Partition)))
+	}
+	// If the writes of the partition fail already, moving them is the cure, or at least no harm.
+	changed, exists := ring.Partition(req.Partition)
+	movesWrites := req.Action == Deactivate && exists && changed.State == "ACTIVE" && !isUnwritable
+	for _, other := range ring.Partitions {
+		if movesWrites && other.State == "ACTIVE" && slices.Contains(unwritable, other.ID) {
+			failing = append(failing, strconv.Itoa(int(other.ID)))
+		}
+	}
+	if len(failing) == 0 {
+		return checks
+	}
+	promisesWrites := func(c Check) bool { return c.Name == "active" && c.Level == Pass }
+	return append(slices.DeleteFunc(checks, promisesWrites), Check{Name: "kafka", Level: Refuse,
+		ID: strconv.Itoa(int(req.Partition)),
+		Text: fmt.Sprintf("writes would move to %s %s and fail, because the Kafka topic has no such partition or no "+
+			"leader for it; repair the topic first", humanize.Noun(len(failing), "partition"), model.JoinSome(failing))})
 }
 
 // ownerInstances returns the instances that own a partition in any view.

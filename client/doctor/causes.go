@@ -35,8 +35,8 @@ func causeRules() []Rule {
 			view: componentDown},
 		{ID: "queries-failing", Severity: model.Critical, Title: "Query-frontends report that queries fail",
 			view: ofCluster(model.ReasonQueriesFail)},
-		{ID: "index-stale", Severity: model.Critical, Title: "Tempo's queries miss new blocks",
-			view: ofCluster(model.ReasonIndexStale)},
+		{ID: "index-stale", Severity: model.Critical, Title: "Tempo's queries miss new blocks", view: indexStale},
+		{ID: "no-compactor", Severity: model.Warning, Title: "Tempo runs without a compactor", view: noCompactor},
 		{ID: "view-lags", Severity: model.Warning, Title: "A node gets heartbeats late", views: viewLags},
 	}
 }

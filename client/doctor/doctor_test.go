@@ -198,6 +198,13 @@ var cases = map[string]struct {
 	"index-stale": {"", func(c *cluster) {
 		c.report("tempo", func(p *model.Process) { p.IndexAge = time.Hour })
 	}},
+	"no-compactor": {"", func(c *cluster) {
+		c.report("tempo", func(p *model.Process) {
+			p.Roles = []string{"querier"}
+			p.Config = model.ServerConfig{"compactor": map[string]any{
+				"ring": map[string]any{"kvstore": map[string]any{"store": "memberlist"}}}}
+		})
+	}},
 	"spans-lost": {"ingester-0", func(c *cluster) {
 		c.report("tempod", func(*model.Process) {})
 		c.options.Probes.Processes[0].Report = &ringapi.Node{LostSpans: "a damaged log has lost spans"}

@@ -110,7 +110,11 @@ func kafkaStuck(p *diagnosis, r Rule) {
 		if _, stuck := overdue(l, c); !stuck || c.Instance == "" {
 			return ""
 		}
-		return fmt.Sprintf("%s makes no progress, %s", c.Instance, lagText(c))
+		cause := fmt.Sprintf("%s makes no progress, %s", c.Instance, lagText(c))
+		if c.Group == ringapi.BuilderGroup { // it commits an offset only after the bucket has the block
+			cause += "; check that it may write to the bucket and to its disk"
+		}
+		return cause
 	})
 }
 

@@ -157,6 +157,8 @@ func (r *PartitionRing) flaw(p *Partition) Reason {
 	lacksZone := slices.IndexFunc(r.Zones, func(z string) bool { return !slices.Contains(zones, z) })
 	switch unowned := p.HealthyOwners == 0; {
 	case r.Unused, p.Waiting() && len(p.Owners) == 0:
+	case p.State == "INACTIVE" && p.ReadsNeed == 0 && r.WindowFrom() == SourceCluster && !r.sharded:
+		// No query needs its owners any more, so stopping them is the next step of a scale-down, and no problem.
 	case unowned && p.State == "PENDING" && !p.Waiting():
 		return warn(ReasonPending, pendingTooLong+" with "+p.noOwner())
 	case unowned && p.State == "PENDING":

@@ -74,6 +74,9 @@ func (s *Store) Pull(ctx context.Context, _ string, limit time.Duration) (*View,
 			}
 			keys = append(keys, found...)
 		}
+		if len(keys) == 0 {
+			return checkAccess(ctx, store, prefixes)
+		}
 		slices.Sort(keys)
 		for _, key := range slices.Compact(keys) {
 			value, err := store.Get(ctx, key)
@@ -92,6 +95,17 @@ func (s *Store) Pull(ctx context.Context, _ string, limit time.Duration) (*View,
 	}
 	view.At = s.Net.Now()
 	return &View{View: view, Mode: model.Store}, nil
+}
+
+// checkAccess returns an error if no ring may be read under any of the prefixes. Consul leaves the keys that a token
+// may not read out of a listing, so a missing token looks like an empty store. It does refuse to read such a key.
+func checkAccess(ctx context.Context, store kv.Store, prefixes []string) (err error) {
+	for _, prefix := range slices.Backward(prefixes) {
+		if _, err = store.Get(ctx, prefix+"ring"); err == nil {
+			return nil
+		}
+	}
+	return err
 }
 
 // storedCodec returns the codec of a value, which these stores do not record; "" if it is no ring.

@@ -165,3 +165,23 @@ func (r *Reader) Built(ctx context.Context, v *model.Snapshot, ring string, id i
 	}
 	return "its block-builder last measured a lag of 0", true
 }
+
+// Unwritable returns the partitions of a ring to which Kafka takes no writes, because the topic lacks them or they have
+// no leader. It returns none unless the brokers can be read.
+func (r *Reader) Unwritable(ctx context.Context, v *model.Snapshot, ring *model.PartitionRing) (ids []int32) {
+	described := product.Named(v.Probes().Product()) // the keys alone also fit tempod, which checks its topic by itself
+	if described.Native || v.Probes().Product() == "" || !described.Partitions(ring.Key).BlockBuilders {
+		return nil
+	}
+	l, err := r.Describe(ctx, v)
+	if err != nil || l == nil || l.FromMetrics {
+		return nil
+	}
+	for _, p := range ring.Partitions {
+		isInTopic := slices.ContainsFunc(l.Partitions, func(in ringapi.LogPartition) bool { return in.ID == p.ID })
+		if !isInTopic || slices.Contains(l.Unavailable, p.ID) {
+			ids = append(ids, p.ID)
+		}
+	}
+	return ids
+}

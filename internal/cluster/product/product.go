@@ -137,6 +137,8 @@ type Index struct {
 	Stale Wait
 	// Fallback is the setting with the age from which a process lists the bucket instead; zero is never.
 	Fallback string
+	// Builders are the components that renew it. Each has a ring of the same name.
+	Builders []string
 	// Source cites the files of the product.
 	Source string
 }

@@ -64,6 +64,12 @@ var (
 var tempoSigns = []Sign{
 	tempoFlushes("ingester", "tempo_ingester_", "modules/ingester/flush.go"),
 	tempoFlushes("all", "tempo_live_store_local_", "modules/livestore/complete_block_lifecycle.go"),
+	// A block-builder does not count its failures, but it counts its requests to object storage by their status.
+	{Work: ringapi.WorkUploads, Roles: []string{"block-builder"}, Text: "the bucket refuses its blocks",
+		Done: series("tempo_block_builder_flushed_blocks"),
+		Failed: Series{"tempodb_backend_request_duration_seconds",
+			map[string]string{"operation": "PUT|POST", "status_code": "40[0-3]|507"}},
+		Source: "modules/blockbuilder/tenant_store.go, tempodb/backend/instrumentation/backend_transports.go"},
 	// A backend worker exports this counter of errors too, but never raises it. Its scheduler counts the failures.
 	{Work: ringapi.WorkMerges, Roles: compactors, Text: "compactions fail",
 		Done: series("tempodb_compaction_blocks_total"), Failed: series("tempodb_compaction_errors_total"),

@@ -29,6 +29,7 @@ var tempo = Product{
 			{Path: tempoPoll.Path, Times: 3, Default: 5 * time.Minute}, {Default: 20 * time.Second},
 		}},
 		Fallback: "storage.trace.blocklist_poll_stale_tenant_index", Source: "tempodb/blocklist/poller.go",
+		Builders: []string{"compactor", "backend-worker"},
 	},
 	Traffic: Traffic{
 		Writes: Counters{

@@ -38,8 +38,11 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("X-Consul-LastContact", "0")
 	key := strings.TrimPrefix(r.URL.Path, "/v1/kv/")
 	var response any
+	isDenied := s.token != "" && r.Header.Get("X-Consul-Token") != s.token
 	switch e, exists := s.entries[key]; {
-	case s.token != "" && r.Header.Get("X-Consul-Token") != s.token:
+	case isDenied && r.URL.Query().Has("keys"): // Consul leaves out the keys that the caller may not read
+		w.WriteHeader(http.StatusNotFound)
+	case isDenied:
 		w.WriteHeader(http.StatusForbidden)
 	case r.URL.Query().Has("keys"):
 		response = s.keys(key)

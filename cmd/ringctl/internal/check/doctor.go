@@ -13,7 +13,6 @@ import (
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
 	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
-	"github.com/ringctl/ringctl/internal/cluster/product"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 	"github.com/ringctl/ringctl/internal/judge/load"
 	"github.com/ringctl/ringctl/internal/support/shell"
@@ -36,7 +35,7 @@ func newDoctorCommand(f *cli.Factory) *cobra.Command {
 		Short: "Find problems and the commands that fix them",
 		Long: `Show the headline of ringctl status, and apply named rules to the views of all nodes. Each finding has a
 stable rule id, a severity, the cause, the evidence, the next action, and a page that ringctl explain prints. The
-exit code is 1 if a finding is CRITICAL (see --fail-on).
+headline takes the severity of the worst finding. The exit code is 1 if a finding is CRITICAL (see --fail-on).
 
 Each cause, such as a failed zone or process, is reported as one finding, with its symptoms listed as evidence. JSON
 also lists the symptoms that fail requests, with the field symptomOf. To see a symptom as a finding of its own,
@@ -91,10 +90,8 @@ func (o *doctorOptions) run(ctx context.Context, windowGiven bool) error {
 	}
 	h, summarizes := model.HeadlineOf(views...), len(o.rules) == 0 && !o.repair && o.Out.Format.ForPeople()
 	spanLog := o.readSpanLog(ctx, views[0])
-	if spanLog != nil && !product.Named(views[0].Probes().Product()).Native {
-		raiseHeadline(&h, doctor.Diagnose(views, doctor.Options{Unreachable: failed, SpanLog: spanLog}))
-	}
-	if summarizes { // before the wait for the load
+	isFinal := h.Verdict == model.Critical // no finding can raise it, so it need not wait for the load
+	if summarizes && isFinal {
 		if err := o.Out.Headline(&h); err != nil {
 			return err
 		}
@@ -120,6 +117,12 @@ func (o *doctorOptions) run(ctx context.Context, windowGiven bool) error {
 	if summarizes {
 		found = doctor.Fold(found)
 	}
+	raiseHeadline(&h, found)
+	if summarizes && !isFinal {
+		if err := o.Out.Headline(&h); err != nil {
+			return err
+		}
+	}
 	d := o.findingsDocument(found)
 	d.Headline = &h
 	if err := o.Out.Print(d); err != nil {
@@ -138,14 +141,17 @@ func (o *doctorOptions) run(ctx context.Context, windowGiven bool) error {
 	return nil
 }
 
-// raiseHeadline makes a headline as severe as the first of some sorted findings, if that is CRITICAL. Tempo's processes
-// do not report how far they have read Kafka, and only the doctor asks the brokers, so it may know more than status.
+// raiseHeadline makes a headline as severe as the first of some sorted findings. The doctor knows more than status,
+// because it also asks the brokers, measures the load and judges settings. A CRITICAL finding also changes the text,
+// which would otherwise say only that requests work.
 func raiseHeadline(h *model.Headline, found []doctor.Finding) {
-	if len(found) == 0 || found[0].Severity != model.Critical || h.Verdict == model.Critical {
+	if len(found) == 0 || found[0].Severity.Rank() <= h.Verdict.Rank() {
 		return
 	}
-	h.Verdict = model.Critical
-	h.Text = found[0].Cause + "; otherwise " + h.Text
+	h.Verdict = found[0].Severity
+	if h.Verdict == model.Critical {
+		h.Text = found[0].Cause + "; otherwise " + h.Text
+	}
 }
 
 // readSpanLog returns the state of the Kafka topic, nil without the Kafka write path or if it cannot be read.
