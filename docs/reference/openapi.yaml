@@ -80,6 +80,29 @@ paths:
                 $ref: '#/components/schemas/Error'
           description: What went wrong
       summary: Delete traces, or count them in a dry run
+  /api/admin/limits:
+    get:
+      parameters:
+        - description: The tenant, with multitenancy_enabled. Queries accept several, separated by |.
+          in: header
+          name: X-Scope-OrgID
+          required: false
+          schema:
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/LimitList'
+          description: Success
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Error'
+          description: What went wrong
+      summary: List the limits in force with their sources
   /api/admin/losses:
     get:
       parameters: []
@@ -126,6 +149,80 @@ paths:
                 $ref: '#/components/schemas/Error'
           description: What went wrong
       summary: Accept the losses of an instance
+  /api/admin/overrides:
+    get:
+      parameters:
+        - description: The tenant, with multitenancy_enabled. Queries accept several, separated by |.
+          in: header
+          name: X-Scope-OrgID
+          required: false
+          schema:
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/OverrideList'
+          description: Success
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Error'
+          description: What went wrong
+      summary: List the temporary overrides
+    put:
+      parameters: []
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/OverrideRequest'
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/OverrideList'
+          description: Success
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Error'
+          description: What went wrong
+      summary: Block the form of a query, or change limits, for a while
+  /api/admin/overrides/{overrideID}:
+    delete:
+      parameters:
+        - description: The ID of a temporary override.
+          in: path
+          name: overrideID
+          required: true
+          schema:
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/LiftRequest'
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/OverrideList'
+          description: Success
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Error'
+          description: What went wrong
+      summary: Lift a temporary override
   /api/admin/pins:
     get:
       parameters:
@@ -2515,6 +2612,65 @@ components:
         - instance
         - reason
       type: object
+    LiftRequest:
+      additionalProperties: false
+      properties:
+        reason:
+          type: string
+      type: object
+    LimitList:
+      additionalProperties: false
+      properties:
+        shared:
+          items:
+            additionalProperties: false
+            properties:
+              key:
+                type: string
+              reason:
+                type: string
+              source:
+                type: string
+              until:
+                type: string
+              value:
+                type: string
+            required:
+              - key
+              - value
+              - source
+            type: object
+          type:
+            - "null"
+            - array
+        tenants:
+          additionalProperties:
+            items:
+              additionalProperties: false
+              properties:
+                key:
+                  type: string
+                reason:
+                  type: string
+                source:
+                  type: string
+                until:
+                  type: string
+                value:
+                  type: string
+              required:
+                - key
+                - value
+                - source
+              type: object
+            type:
+              - "null"
+              - array
+          type: object
+      required:
+        - shared
+        - tenants
+      type: object
     LossList:
       additionalProperties: false
       properties:
@@ -3083,6 +3239,69 @@ components:
         - lookbackSeconds
         - blockDelaySeconds
       type: object
+    OverrideList:
+      additionalProperties: false
+      properties:
+        missing:
+          items:
+            type: string
+          type:
+            - "null"
+            - array
+        overrides:
+          items:
+            additionalProperties: false
+            properties:
+              actor:
+                type: string
+              form:
+                type: string
+              id:
+                type: string
+              key:
+                type: string
+              reason:
+                type: string
+              since:
+                type: string
+              tenant:
+                type: string
+              until:
+                type: string
+              value:
+                type: string
+            required:
+              - id
+              - tenant
+              - reason
+              - actor
+              - since
+              - until
+            type: object
+          type:
+            - "null"
+            - array
+      required:
+        - overrides
+      type: object
+    OverrideRequest:
+      additionalProperties: false
+      properties:
+        limits:
+          additionalProperties:
+            type: string
+          type: object
+        query:
+          type: string
+        reason:
+          type: string
+        seconds:
+          type: number
+        tenant:
+          type: string
+      required:
+        - reason
+      type: object
     OwnerRemoveRequest:
       additionalProperties: false
       properties:
@@ -3495,6 +3714,8 @@ components:
           type: string
         form:
           type: string
+        formId:
+          type: string
         frontend:
           type: string
         id:
@@ -3519,6 +3740,7 @@ components:
         - caller
         - text
         - form
+        - formId
         - ageSeconds
         - jobsDone
         - jobs
@@ -3531,6 +3753,8 @@ components:
           items:
             additionalProperties: false
             properties:
+              blocked:
+                type: integer
               caller:
                 additionalProperties: false
                 properties:
@@ -3568,6 +3792,8 @@ components:
                 type: integer
               form:
                 type: string
+              id:
+                type: string
               kind:
                 type: string
               last:
@@ -3581,11 +3807,13 @@ components:
               text:
                 type: string
             required:
+              - id
               - tenant
               - kind
               - form
               - count
               - failed
+              - blocked
               - longestSeconds
               - last
               - cost
@@ -3662,6 +3890,8 @@ components:
                 type: string
               form:
                 type: string
+              formId:
+                type: string
               frontend:
                 type: string
               id:
@@ -3686,6 +3916,7 @@ components:
               - caller
               - text
               - form
+              - formId
               - ageSeconds
               - jobsDone
               - jobs

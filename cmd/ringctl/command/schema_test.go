@@ -51,7 +51,7 @@ var kinds = map[string]any{
 	"StopAnswer":         &model.StopResult{},
 	"LeaseList":          []model.Lease{},
 	"Simulation":         &document.LoadSimulation{},
-	"TenantList":         []load.Tenant{},
+	"TenantList":         []document.Tenant{},
 	"TenantInstanceList": []load.Part{},
 	"WaitResult":         check.WaitResult{},
 	"FindingList":        []doctor.Finding{},

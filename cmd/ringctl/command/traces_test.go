@@ -31,6 +31,8 @@ func init() {
 	kinds["TraceSearch"], kinds["Trace"] = &traceclient.Results{}, traces.LinkedTrace{}
 	kinds["TraceTransfer"] = traceclient.Transfer{}
 	kinds["QueryList"], kinds["QueryFormList"] = &traceapi.QueryList{}, &traceapi.QueryFormList{}
+	kinds["OverrideList"] = &traceapi.OverrideList{}
+	kinds["LimitList"] = []traceapi.Limit{}
 	kinds["TraceSize"] = &traceapi.Size{}
 	kinds["TraceLosses"] = &traceapi.LossList{}
 	kinds["TraceDeletion"], kinds["TraceDeletions"], kinds["TracePinList"] = document.TraceDeletion{}, &traceapi.DeletionList{}, []traceapi.Pin{}

@@ -54,7 +54,7 @@ func AddLoad(d *render.Document, r *load.Report) {
 }
 
 // Tenants lists the load of tenants: kind TenantList.
-func Tenants(s *model.Snapshot, tenants []*load.Tenant) *render.Document {
+func Tenants(s *model.Snapshot, tenants []*load.Tenant, details TenantDetails) *render.Document {
 	unit, stored := "", slices.ContainsFunc(tenants, func(t *load.Tenant) bool { return t.StoredBytes != nil })
 	if len(tenants) > 0 {
 		unit = tenants[0].Unit
@@ -63,11 +63,26 @@ func Tenants(s *model.Snapshot, tenants []*load.Tenant) *render.Document {
 		{Title: "REFUSED", Right: true}, {Title: "REASON"}, {Title: "LIMIT", Right: true}, {Title: "NEAREST"},
 		{Title: "SHARD", Right: true}, {Title: "STORED", Right: true, Wide: !stored}, {Title: "RING", Wide: true},
 		{Title: "INSTANCES", Wide: true}}}
-	d := &render.Document{Kind: "TenantList", Data: append([]*load.Tenant{}, tenants...), View: ViewOf(s), Table: table}
+	items := []Tenant{}
+	for _, t := range tenants {
+		items = append(items, details.of(t))
+	}
+	d := &render.Document{Kind: "TenantList", Data: items, View: ViewOf(s), Table: table}
 	for _, t := range tenants {
 		d.Names = append(d.Names, t.ID)
 		table.Add(t.ID, t.RateText(), warnIf(t.Reason() != "", load.Cell(t.Refused, "")), t.Reason(), limitCell(t.Limit),
 			t.Limit.Key(), t.ShardText(), load.Cell(t.StoredBytes, "B"), t.Ring, strings.Join(t.Shard, ","))
+	}
+	if details.Queries == nil {
+		return d
+	}
+	hasOwn := slices.ContainsFunc(items, func(t Tenant) bool { return t.ownLimits() != "" })
+	table.Columns = append(table.Columns, render.Column{Title: "QUERIES", Right: true}, durations("JOB TIME"),
+		render.Column{Title: "OWN LIMITS", Wide: !hasOwn})
+	table.DropInOrder("SHARD", "STORED", "NEAREST")
+	for i := range items {
+		count, jobTime := items[i].queryCells()
+		table.Extend(i, render.Cell{Text: count}, jobTime, render.Cell{Text: items[i].ownLimits()})
 	}
 	return d
 }

@@ -2,6 +2,7 @@ package document
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"time"
 
@@ -32,17 +33,19 @@ func Queries(list *traceapi.QueryList, l TraceLayout) *render.Document {
 
 // QueryForms lists finished queries by their form: kind QueryFormList.
 func QueryForms(list *traceapi.QueryFormList, l TraceLayout) *render.Document {
-	t := &render.Table{Columns: []render.Column{durations("JOB TIME"), {Title: "COUNT", Right: true},
-		{Title: "FAILED", Right: true}, durations("LONGEST"), durations("RANGE"), {Title: "SPANS", Right: true},
+	hasBlocked := slices.ContainsFunc(list.Forms, func(f traceapi.QueryForm) bool { return f.Blocked > 0 })
+	t := &render.Table{Columns: []render.Column{{Title: "ID"}, durations("JOB TIME"), {Title: "COUNT", Right: true},
+		{Title: "FAILED", Right: true}, {Title: "BLOCKED", Right: true, Wide: !hasBlocked},
+		durations("LONGEST"), durations("RANGE"), {Title: "SPANS", Right: true},
 		{Title: "READ", Right: true, Wide: true}, {Title: "LAST", Wide: true}, {Title: "KIND", Wide: true},
 		{Title: "TENANT"}, {Title: "CALLER"}, {Title: "FORM"}}}
 	t.DropInOrder("SPANS", "FAILED", "RANGE", "LONGEST")
 	d := &render.Document{Kind: "QueryFormList", Data: list, Table: t}
 	for _, f := range list.Forms {
 		d.Names = append(d.Names, f.Form)
-		t.Add(secondsCell(f.Cost.JobTime), f.Count, errorCell(f.Failed), secondsCell(f.Longest), rangeCell(f.Range),
-			amountCell(f.Cost.Spans), bytesCell(f.Cost.Bytes), model.FormatTime(f.Last), f.Kind, f.Tenant,
-			l.fit(f.Caller.String(), maxNameWidth), l.fit(f.Form, maxQueryWidth))
+		t.Add(f.ID, secondsCell(f.Cost.JobTime), f.Count, errorCell(f.Failed), f.Blocked, secondsCell(f.Longest),
+			rangeCell(f.Range), amountCell(f.Cost.Spans), bytesCell(f.Cost.Bytes), model.FormatTime(f.Last), f.Kind,
+			f.Tenant, l.fit(f.Caller.String(), maxNameWidth), l.fit(f.Form, maxQueryWidth))
 	}
 	return d
 }

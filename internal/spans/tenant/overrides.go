@@ -25,6 +25,7 @@ type Overrides struct {
 	defaults Limits // with the wildcard entry merged in
 	tenants  map[string]Limits
 	ignored  map[string][]string // by entry: limits of Tempo without a meaning here
+	keys     map[string][]string // by entry: the AdjustableKeys that it has
 	written  Written
 }
 
@@ -93,6 +94,7 @@ func ParseOverrides(data []byte, defaults Limits) (*Overrides, error) {
 		Retentions: map[string]time.Duration{}, Sizes: map[string]int64{},
 		Disabled: map[string]bool{}, Entries: map[string]bool{},
 	}
+	o.keys = map[string][]string{}
 	var errs []error
 	read := func(name string, node yaml.Node) Limits {
 		if ignored := adapt(&node); len(ignored) > 0 {
@@ -102,6 +104,7 @@ func ParseOverrides(data []byte, defaults Limits) (*Overrides, error) {
 		if err != nil {
 			errs = append(errs, fmt.Errorf("overrides of tenant %q, line %d: %w", name, node.Line, err))
 		}
+		o.keys[name] = adjustableIn(&node)
 		o.written.note(name, &node, l.Compaction)
 		return l
 	}

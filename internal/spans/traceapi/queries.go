@@ -34,6 +34,8 @@ type Query struct {
 	// Text is the TraceQL query, or the ID of a trace. Form is the text without its values. Both are cut after 2 KiB.
 	Text string `json:"text"`
 	Form string `json:"form"`
+	// FormID is the ID of the form in a [QueryFormList], and of its block.
+	FormID string `json:"formId"`
 	// Start and End are the time range. They are absent if it is open.
 	Start time.Time `json:"start,omitzero"`
 	End   time.Time `json:"end,omitzero"`
@@ -75,22 +77,25 @@ func (c *QueryCost) Add(more QueryCost) {
 // QueryFormList lists the finished queries of all query-frontends by their form, the most expensive first.
 type QueryFormList struct {
 	Forms []QueryForm `json:"forms"`
-	// Since is the time from which queries are counted.
+	// Since is the time from which queries are counted. It is never before the start of the oldest query-frontend.
 	Since time.Time `json:"since"`
 	// Truncated is true if there were too many forms, so that cheap ones are missing or counted too low.
 	Truncated bool `json:"truncated,omitempty"`
-	// Missing names the query-frontends that could not be asked, each with the reason.
+	// Missing names the query-frontends that could not be asked or have ended since then, each with the reason.
 	Missing []string `json:"missing,omitempty"`
 }
 
 // QueryForm sums up the finished queries of a tenant that differ only in their values.
 type QueryForm struct {
+	// ID is the [FormID].
+	ID     string `json:"id"`
 	Tenant string `json:"tenant"`
 	Kind   string `json:"kind"`
 	Form   string `json:"form"`
-	// Count includes the Failed queries, and so also those that were cancelled or blocked.
+	// Count includes the Failed queries, among which are the cancelled ones, and the attempts that were Blocked.
 	Count   int       `json:"count"`
 	Failed  int       `json:"failed"`
+	Blocked int       `json:"blocked"`
 	Longest float64   `json:"longestSeconds"`
 	Last    time.Time `json:"last"`
 	Cost    QueryCost `json:"cost"`
@@ -130,4 +135,43 @@ func (q *Query) Range() float64 {
 		return 0
 	}
 	return q.End.Sub(q.Start).Seconds()
+}
+
+// QueryLoad sums up the running and the recently finished queries of a tenant.
+type QueryLoad struct {
+	Running int `json:"running"`
+	// Finished counts the queries since Since, including the Failed and the Blocked ones.
+	Finished int       `json:"finished"`
+	Failed   int       `json:"failed"`
+	Blocked  int       `json:"blocked"`
+	Since    time.Time `json:"since"`
+	Cost     QueryCost `json:"cost"`
+	// Partial is true if some queries could not be counted.
+	Partial bool `json:"partial,omitempty"`
+}
+
+// LoadByTenant sums up two lists for each tenant that occurs in them. A query over several tenants counts for each.
+func LoadByTenant(running *QueryList, recent *QueryFormList) map[string]*QueryLoad {
+	isPartial := len(running.Missing)+len(recent.Missing)+running.Omitted > 0 || recent.Truncated
+	loads := map[string]*QueryLoad{}
+	add := func(tenants string, more QueryLoad) {
+		for tenant := range strings.SplitSeq(tenants, "|") {
+			if loads[tenant] == nil {
+				loads[tenant] = &QueryLoad{Since: recent.Since, Partial: isPartial}
+			}
+			sum := loads[tenant]
+			sum.Running += more.Running
+			sum.Finished += more.Finished
+			sum.Failed += more.Failed
+			sum.Blocked += more.Blocked
+			sum.Cost.Add(more.Cost)
+		}
+	}
+	for _, q := range running.Queries {
+		add(q.Tenant, QueryLoad{Running: 1, Cost: q.Cost})
+	}
+	for _, f := range recent.Forms {
+		add(f.Tenant, QueryLoad{Finished: f.Count, Failed: f.Failed, Blocked: f.Blocked, Cost: f.Cost})
+	}
+	return loads
 }

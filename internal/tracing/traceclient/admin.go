@@ -116,10 +116,14 @@ func explainRefusal(path string, err error) error {
 	var refusal ringapi.Error
 	_ = json.Unmarshal([]byte(failed.Message), &refusal) // any other text has no code
 	code, known := refusalCodes[refusal.Code]
+	isAboutLimits := strings.HasPrefix(path, traceapi.Overrides) || path == traceapi.Limits
 	switch {
 	case code == model.CodeRefused:
 		refusal.Hint = "--token-file must hold the token of ring_admin.token_file, " +
 			"or a token with admin access to all tenants"
+	case !known && failed.Status == http.StatusNotFound && isAboutLimits:
+		return model.Fail(model.CodeUsage, "", "this needs a query-frontend of tempod 0.9.0 or later",
+			"this server has no temporary overrides")
 	case !known && failed.Status == http.StatusNotFound && !strings.HasPrefix(path, traceapi.Prefix):
 		return model.Fail(model.CodeUsage, "", "this needs a query-frontend of tempod 0.8.0 or later",
 			"this server does not know the path %s", path)

@@ -31,7 +31,7 @@ func (c *Client) RecentQueries(ctx context.Context) (*traceapi.QueryFormList, er
 	list, err := administer[traceapi.QueryFormList](ctx, c, http.MethodGet, traceapi.RecentQueries, nil)
 	for i := range list.Forms {
 		f := &list.Forms[i]
-		printable(&f.Tenant, &f.Kind, &f.Form, &f.Text)
+		printable(&f.ID, &f.Tenant, &f.Kind, &f.Form, &f.Text)
 		printableCaller(&f.Caller)
 	}
 	printableAll(list.Missing)
@@ -51,7 +51,7 @@ func (c *Client) CancelQuery(ctx context.Context, id, reason string) (*traceapi.
 }
 
 func printableQuery(q *traceapi.Query) {
-	printable(&q.ID, &q.Frontend, &q.Tenant, &q.Kind, &q.Text, &q.Form)
+	printable(&q.ID, &q.FormID, &q.Frontend, &q.Tenant, &q.Kind, &q.Text, &q.Form)
 	printableCaller(&q.Caller)
 }
 

@@ -117,7 +117,9 @@ func CheckFlagUse(c *cobra.Command) error {
 func timeoutWarning(c *cobra.Command) string {
 	for limit := range strings.FieldsSeq("max follow for") {
 		f := c.Flags().Lookup(limit)
-		if FirstGiven(c, "timeout") != "" && f != nil && f.Value.Type() == "duration" && !f.Changed {
+		// Beside --lift, --for is the duration of an override, and not of the command.
+		isLimit := f != nil && f.Value.Type() == "duration" && c.Flags().Lookup("lift") == nil
+		if FirstGiven(c, "timeout") != "" && isLimit && !f.Changed {
 			return "--timeout limits one request to a node; --" + limit + " limits how long " + c.CommandPath() + " runs"
 		}
 	}

@@ -12,7 +12,9 @@ import (
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
 	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/traces"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
+	"github.com/ringctl/ringctl/internal/cluster/product"
 	"github.com/ringctl/ringctl/internal/judge/load"
 	"github.com/ringctl/ringctl/internal/ops/resolve"
 	"github.com/ringctl/ringctl/internal/support/humanize"
@@ -23,13 +25,14 @@ type tenantsOptions struct {
 	cli.ShowOptions
 	cli.LoadOptions
 	instance, sortBy string
+	api              traces.Options
 }
 
 func newTenantsCommand(f *cli.Factory) *cobra.Command {
-	o := tenantsOptions{ShowOptions: cli.ShowOptions{Factory: f}}
+	o := tenantsOptions{ShowOptions: cli.ShowOptions{Factory: f}, api: traces.Options{Factory: f}}
 	c := &cobra.Command{
 		Use:   "tenants [TENANT]",
-		Short: "List tenants with their rate, refusals, nearest limit and shard",
+		Short: "List tenants with their writes, queries and limits",
 		Long: `List what each tenant writes, the busiest first. ringctl reads the metrics of the distributors and
 ingesters twice, so it needs no Prometheus.
 
@@ -39,10 +42,15 @@ ingesters twice, so it needs no Prometheus.
   SHARD    the shuffle shard size
   STORED   the size of its blocks
 
-With a tenant, list its load on each instance. With --instance, list the tenants of that instance. SHARE is then the
-tenant's part of the instance's load, and "~" marks an estimate for products whose ingesters do not count by tenant.`,
+For tempod, QUERIES and JOB TIME sum up the rows of ringctl queries, with and without --recent. OWN LIMITS are set for
+this tenant alone; JSON has all limits with their sources.
+
+With a tenant, list its load on each instance, and its limits. With --instance, list the tenants of that instance. SHARE
+is then the tenant's part of the instance's load, and "~" marks an estimate for products whose ingesters do not count by
+tenant. To show a tenant that is called limit, write: ringctl tenants -- limit`,
 		Example: "  ringctl tenants\n  ringctl tenants --sort limit --window 30s\n  ringctl tenants team-a\n" +
 			"  ringctl tenants --instance ingester-3",
+		Args:              cli.MatchUsage,
 		ValidArgsFunction: cobra.NoFileCompletions,
 		RunE:              func(c *cobra.Command, args []string) error { return o.run(c.Context(), cli.First(args)) },
 	}
@@ -51,7 +59,9 @@ tenant's part of the instance's load, and "~" marks an estimate for products who
 	_ = c.RegisterFlagCompletionFunc("instance", f.CompleteMembers)
 	_ = c.RegisterFlagCompletionFunc("sort", cli.Fixed(load.Orders...))
 	o.AddWindowFlag(c, false)
-	return cli.WithRules(c, cli.UnusedWith("sort", "instance"), cli.Unused("kafka-config"))
+	traces.AddFlags(c.Flags(), &o.api.Given, "api otlp tenant")
+	c.AddCommand(traces.NewLimitCommand(f))
+	return cli.WithRules(c, cli.UnusedWith("sort token-file", "instance"), cli.Unused("kafka-config"))
 }
 
 func (o *tenantsOptions) run(ctx context.Context, tenant string) error {
@@ -70,7 +80,9 @@ func (o *tenantsOptions) run(ctx context.Context, tenant string) error {
 		if err != nil {
 			return nil, err
 		}
-		all := document.Tenants(s, slices.SortedStableFunc(slices.Values(r.Tenants), load.Order(o.sortBy)))
+		details := o.readDetails(ctx, s)
+		sorted := slices.SortedStableFunc(slices.Values(details.WithReaders(r.Tenants)), load.Order(o.sortBy))
+		all := document.Tenants(s, sorted, details)
 		switch t := r.Tenant(tenant); {
 		case t != nil:
 			for _, x := range t.Refusals {
@@ -80,13 +92,27 @@ func (o *tenantsOptions) run(ctx context.Context, tenant string) error {
 		case s.Probes().TenantCap(tenant) != "":
 			return nil, model.Fail(model.CodeNo, "tenants", "raise "+s.Probes().TenantCap(tenant),
 				"all writes of %q are refused, because distributors have too many tenants", tenant)
-		case tenant != "":
+		case tenant != "" && !slices.Contains(all.Names, tenant):
 			return nil, model.NotFound("tenant", tenant, all.Names)
-		case o.instance == "":
+		case tenant == "" && o.instance == "":
 			return all, nil
 		}
-		return document.TenantParts(s, r.Parts(tenant, o.instance), tenant == ""), nil
+		d := document.TenantParts(s, r.Parts(tenant, o.instance), tenant == "")
+		d.Notes = details.Describe(tenant)
+		return d, nil
 	})
+}
+
+// readDetails asks tempod for the queries and the limits of tenants. The writes are worth showing without them.
+func (o *tenantsOptions) readDetails(ctx context.Context, s *model.Snapshot) document.TenantDetails {
+	if o.instance != "" || !product.Named(s.Probes().Product()).Native {
+		return document.TenantDetails{}
+	}
+	details, err := o.api.TenantQueries(ctx)
+	if err != nil {
+		o.Out.Once("warning: the queries and limits of tenants are unknown: %v", err)
+	}
+	return details
 }
 
 // resolveInstance replaces --instance by the exact name of an instance that stores writes.

@@ -24,10 +24,10 @@ func traceSettings(t *settings.Traces) []traceSetting {
 	}
 }
 
-// AddFlags adds the flags of all trace settings but one.
+// AddFlags adds the flags of all trace settings but those in a list that is separated by spaces.
 func AddFlags(flags *pflag.FlagSet, t *settings.Traces, except string) {
 	for _, s := range traceSettings(t) {
-		if s.flag != except {
+		if !cli.Among(except, s.flag) {
 			flags.StringVar(s.value, s.flag, "", s.usage)
 		}
 	}

@@ -25,7 +25,7 @@ func NewQueriesCommand(f *cli.Factory) *cobra.Command {
 	o := queriesOptions{Options: Options{Factory: f}}
 	c := &cobra.Command{
 		Use:   "queries",
-		Short: "List and cancel the queries of tempod",
+		Short: "List, cancel and block the queries of tempod",
 		Long: `List the running queries of all query-frontends, the most expensive first. Without --tenant, the list has every
 tenant that the token may read.
 
@@ -34,14 +34,15 @@ those that have started, and SPANS what the ended jobs have inspected. CALLER is
 dashboard if they are sent.
 
 --recent lists the queries that have ended in the last 10 to 15 minutes. Queries that differ only in their values have
-one FORM, and are one row. RANGE and CALLER belong to the longest of them.`,
+one FORM, and are one row. RANGE and CALLER belong to the longest of them. COUNT includes the attempts that were
+BLOCKED.`,
 		Example: "  ringctl queries\n  ringctl queries --recent --tenant team-a\n  ringctl queries cancel 5f0c81d2a9e4",
 		RunE:    func(c *cobra.Command, _ []string) error { return o.run(c.Context()) },
 	}
 	o.addFlags(c.Flags())
 	c.Flags().BoolVar(&o.recent, "recent", false, "list the finished queries by their form")
 	c.Flags().IntVar(&o.limit, "limit", 50, "largest `number` of rows")
-	c.AddCommand(newCancelCommand(f))
+	c.AddCommand(newCancelCommand(f), newBlockCommand(f))
 	return cli.WithRules(c, cli.Unused(ringFlags), cli.UnusedWith(cli.DiscoveryFlags, "api"))
 }
 
@@ -105,7 +106,7 @@ func (o *queriesOptions) listRecent(ctx context.Context, api *traceclient.Client
 		return err
 	}
 	o.Out.Notes("queries that have ended since " + model.FormatTime(list.Since) +
-		"; the override read.blocked_queries refuses a form")
+		"; ringctl queries block ID refuses a form")
 	return partialError(len(list.Missing) > 0, "list", list.Missing...)
 }
 
@@ -123,7 +124,7 @@ func newCancelCommand(f *cli.Factory) *cobra.Command {
 		Long: `End queries on all queriers and replicas, and list them as they were. The caller of a query gets an
 error with the reason. If the cluster has tokens, --token-file must hold one with admin access to the query's tenant.
 
-A dashboard sends its query again. To refuse such a query, use the override read.blocked_queries.`,
+A dashboard sends its query again. To refuse such a query, use ringctl queries block with the same ID.`,
 		Example: `  ringctl queries cancel 5f0c81d2a9e4 --reason "it slows down all other queries"
   ringctl queries cancel $(ringctl queries --tenant team-a -o name)`,
 		RunE: func(c *cobra.Command, ids []string) error { return o.run(c, ids) },

@@ -30,16 +30,16 @@ var errClaimed = errors.New("another change of these overrides is in progress; t
 // Not every store has conditional writes. Instead, a process writes a claim, and then lists the claims. Of two
 // processes, the one that lists later sees both claims, so they never both go on. A process that sees another claim
 // withdraws its own, and tries again after a random pause.
-func (s *Store) claim(ctx context.Context, id string) (release func(), _ error) {
+func claim(ctx context.Context, b bucket.Bucket, id string) (release func(), _ error) {
 	pauses := backoff.Policy{First: 50 * time.Millisecond, Max: 2 * time.Second, Jitter: 0.9}
 	for try := 0; ; try++ {
 		name := claimPrefix + id + "/" + rand.Text()
 		release = func() {
 			ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), changeTimeout)
 			defer cancel()
-			_ = s.bucket.Delete(ctx, name) // it expires otherwise
+			_ = b.Delete(ctx, name) // it expires otherwise
 		}
-		isAlone, err := s.tryClaim(ctx, id, name)
+		isAlone, err := tryClaim(ctx, b, id, name)
 		if isAlone {
 			return release, nil
 		}
@@ -54,12 +54,12 @@ func (s *Store) claim(ctx context.Context, id string) (release func(), _ error) 
 }
 
 // tryClaim writes a claim, and reports whether it is the only one. Only the clock of the store decides about ages.
-func (s *Store) tryClaim(ctx context.Context, id, name string) (isAlone bool, _ error) {
-	if err := s.bucket.Put(ctx, name, strings.NewReader(""), 0); err != nil {
+func tryClaim(ctx context.Context, b bucket.Bucket, id, name string) (isAlone bool, _ error) {
+	if err := b.Put(ctx, name, strings.NewReader(""), 0); err != nil {
 		return false, err
 	}
 	written := map[string]time.Time{}
-	err := s.bucket.List(ctx, claimPrefix+id+"/", func(o bucket.Object) error {
+	err := b.List(ctx, claimPrefix+id+"/", func(o bucket.Object) error {
 		written[o.Name] = o.Modified
 		return nil
 	})
@@ -75,7 +75,7 @@ func (s *Store) tryClaim(ctx context.Context, id, name string) (isAlone bool, _ 
 		if now.Sub(at) < claimLife {
 			return false, nil
 		}
-		_ = s.bucket.Delete(ctx, other) // the next change tries again
+		_ = b.Delete(ctx, other) // the next change tries again
 	}
 	return true, nil
 }

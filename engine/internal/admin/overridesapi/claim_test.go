@@ -55,13 +55,13 @@ func TestTheClaimOfADeadProcessExpires(t *testing.T) {
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), changeTimeout)
 		defer cancel()
-		if _, err := store.claim(ctx, "shop"); !errors.Is(err, errClaimed) {
+		if _, err := claim(ctx, store.bucket, "shop"); !errors.Is(err, errClaimed) {
 			t.Errorf("beside a new claim: got %v, want %v", err, errClaimed)
 		}
 		if err := os.Chtimes(filepath.Join(dir, dead), longAgo, longAgo); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := store.claim(t.Context(), "shop"); err != nil {
+		if _, err := claim(t.Context(), store.bucket, "shop"); err != nil {
 			t.Errorf("beside an old claim: %v", err)
 		}
 	})

@@ -2,6 +2,8 @@
 //
 // The settings of a tenant are one JSON document in a bucket. A [Store] reads them regularly, in every process that
 // applies limits. An [API] serves /api/overrides in query-frontends.
+//
+// Beside these documents lies that of the blocks and limits which operators set for a while; see [Temporary].
 package overridesapi
 
 import (
@@ -165,7 +167,7 @@ type editFunc func(old tenant.Settings, version string) (tenant.Settings, error)
 func (s *Store) change(ctx context.Context, id string, keepsOld bool, edit editFunc) (tenant.Settings, string, error) {
 	ctx, cancel := context.WithTimeout(ctx, changeTimeout)
 	defer cancel()
-	release, err := s.claim(ctx, id)
+	release, err := claim(ctx, s.bucket, id)
 	if err != nil {
 		return nil, "", err
 	}

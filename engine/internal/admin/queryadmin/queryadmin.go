@@ -14,6 +14,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"github.com/ringctl/ringctl/client/model"
@@ -22,12 +23,14 @@ import (
 	"github.com/ringctl/ringctl/internal/spans/traceapi"
 )
 
-// Call is a request of one query-frontend to another. Without Recent and Cancel, it lists the running queries.
+// Call is a request of one query-frontend to another. Without Recent, Cancel and Find, it lists the running
+// queries.
 type Call struct {
 	Scope  querytrack.Scope `json:"scope"`
 	Recent bool             `json:"recent,omitempty"`
 	Cancel string           `json:"cancel,omitempty"` // the ID of a query
 	Reason string           `json:"reason,omitempty"`
+	Find   string           `json:"find,omitempty"` // the ID of a query or of a form
 }
 
 // Reply is the response to a [Call].
@@ -37,6 +40,9 @@ type Reply struct {
 	Running   *traceapi.QueryList     `json:"runningQueries,omitempty"`
 	Recent    *traceapi.QueryFormList `json:"recentQueries,omitempty"`
 	Cancelled *traceapi.Query         `json:"cancelledQuery,omitempty"`
+	Found     *traceapi.QueryForm     `json:"foundForm,omitempty"`
+	// Departed names the query-frontends that have ended within the time of Recent.
+	Departed []string `json:"departedFrontends,omitempty"`
 }
 
 // API serves the requests. It is safe for concurrent use.
@@ -44,6 +50,8 @@ type API struct {
 	Tracker *querytrack.Tracker
 	// CallOthers returns the replies of the other query-frontends by their names, and describes the missing ones.
 	CallOthers func(context.Context, Call) (replies map[string]*Reply, missing []string)
+	// Departed returns the query-frontends that have ended since a time. It is nil if there are no others.
+	Departed func(since time.Time) []string
 	// ScopeOf returns the tenants whose queries the sender of a request may see. Before a cancellation, the server must
 	// have checked that the sender may also change these tenants.
 	ScopeOf func(*http.Request) querytrack.Scope
@@ -58,8 +66,14 @@ func (a *API) Answer(c Call) *Reply {
 	switch {
 	case c.Cancel != "":
 		return &Reply{Tracks: true, Cancelled: a.Tracker.Cancel(c.Scope, c.Cancel, c.Reason)}
+	case c.Find != "":
+		return &Reply{Tracks: true, Found: a.Tracker.Find(c.Find)}
 	case c.Recent:
-		return &Reply{Tracks: true, Recent: a.Tracker.Recent(c.Scope)}
+		reply := &Reply{Tracks: true, Recent: a.Tracker.Recent(c.Scope)}
+		if a.Departed != nil {
+			reply.Departed = a.Departed(reply.Recent.Since)
+		}
+		return reply
 	}
 	return &Reply{Tracks: true, Running: a.Tracker.Running(c.Scope)}
 }
@@ -67,7 +81,7 @@ func (a *API) Answer(c Call) *Reply {
 // callAll carries out a call in all query-frontends. The reply of this one comes first.
 func (a *API) callAll(ctx context.Context, c Call) (replies []*Reply, missing []string) {
 	replies = []*Reply{a.Answer(c)}
-	if replies[0].Cancelled != nil {
+	if replies[0].Cancelled != nil || replies[0].Found != nil {
 		return replies, nil
 	}
 	others, missing := a.CallOthers(ctx, c)
@@ -122,12 +136,47 @@ func (a *API) listRunning(r *http.Request) (any, error) {
 func (a *API) listRecent(r *http.Request) (any, error) {
 	replies, missing := a.callAll(r.Context(), Call{Scope: a.ScopeOf(r), Recent: true})
 	var lists []*traceapi.QueryFormList
+	var departed []string
 	for _, reply := range replies {
 		lists = append(lists, reply.Recent)
+		departed = append(departed, reply.Departed...)
 	}
 	all := querytrack.JoinRecent(lists...)
+	if a.Departed != nil { // the call of the others may just have missed one
+		departed = append(departed, a.Departed(all.Since)...)
+	}
+	slices.Sort(departed)
+	for _, instance := range slices.Compact(departed) {
+		missing = append(missing, "the queries that query-frontend "+instance+" had counted before it left the cluster")
+	}
 	all.Missing = missing
 	return all, nil
+}
+
+// FindForm returns the tenant and the form of a query of any tenant, by the ID of the query or of the form.
+func (a *API) FindForm(ctx context.Context, id string) (*traceapi.QueryForm, error) {
+	if err := checkID(id); err != nil {
+		return nil, err
+	}
+	replies, missing := a.callAll(ctx, Call{Find: id})
+	for _, reply := range replies {
+		if reply.Found != nil {
+			return reply.Found, nil
+		}
+	}
+	if len(missing) > 0 {
+		return nil, &ringapi.Error{Code: ringapi.CodeUnavailable, Subject: id,
+			Message: "the query was not found, but " + missing[0]}
+	}
+	return nil, &ringapi.Error{Code: ringapi.CodeNotFound, Subject: id, Message: "no such query is known",
+		Hint: "take an ID from: ringctl queries --recent"}
+}
+
+func checkID(id string) error {
+	if len(id) != 12 || strings.Trim(id, "0123456789abcdef") != "" {
+		return invalid("%.40q is not the ID of a query, which has 12 hexadecimal digits", id)
+	}
+	return nil
 }
 
 const (
@@ -143,8 +192,8 @@ func (a *API) cancel(r *http.Request) (any, error) {
 		return nil, invalid("the body is not a valid request: %v", err)
 	}
 	id := r.PathValue("queryID")
-	if len(id) != 12 || strings.Trim(id, "0123456789abcdef") != "" {
-		return nil, invalid("%.40q is not the ID of a query, which has 12 hexadecimal digits", id)
+	if err := checkID(id); err != nil {
+		return nil, err
 	}
 	if utf8.RuneCountInString(req.Reason) > maxReason {
 		return nil, invalid("the reason has more than %d characters", maxReason)

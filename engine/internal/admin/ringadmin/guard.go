@@ -5,12 +5,31 @@ import (
 	"encoding/json"
 	"log/slog"
 	"net/http"
+	"net/netip"
+	"slices"
 
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
 // Authorize checks the credential of a change that another package makes, and returns its actor.
 func (c *Console) Authorize(r *http.Request) (actor string, err error) { return c.authorize(r) }
+
+// AuthorizeOperator is [Console.Authorize] for a change that expires and deletes nothing. If no credential is
+// configured, it trusts this machine, as the admin listener does. A tenant's request is never trusted: it has passed a
+// gateway or Grafana, which add one of the headers.
+func (c *Console) AuthorizeOperator(r *http.Request) (actor string, err error) {
+	if c.auth.enabled() {
+		return c.authorize(r)
+	}
+	hasHeader := func(name string) bool { return r.Header.Get(name) != "" }
+	isPassedOn := slices.ContainsFunc([]string{"X-Scope-OrgID", "X-Forwarded-For", "X-Real-Ip", "Forwarded"}, hasHeader)
+	remote, _ := netip.ParseAddrPort(r.RemoteAddr) // an invalid address is no loopback address
+	if isPassedOn || !remote.Addr().IsLoopback() {
+		return "", &ringapi.Error{Code: ringapi.CodeDenied, Message: "only an operator may do this: set " +
+			"ring_admin.token_file, or send the request over loopback, without a tenant and a proxy"}
+	}
+	return "local", c.auth.sameSite(r)
+}
 
 // Audit makes an authorized change outside of the rings and records its result, which change may add to rec. It refuses a
 // change that cannot be recorded.

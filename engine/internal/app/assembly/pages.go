@@ -64,7 +64,7 @@ func (e *Engine) openPages(node *status.Node) (_ *ringadmin.Console, err error) 
 		return nil, err
 	}
 	node.Audit = console.Audit
-	e.serveQueryAdmin(node)
+	e.serveTemporaryOverrides(node, console, e.serveQueryAdmin(node))
 	e.serveConsole(console)
 	e.limits.Publish(e.routes, e.life.Metrics)
 	var further []status.Section

@@ -13,10 +13,11 @@ import (
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
-// serveQueryAdmin lets a query-frontend list and cancel the queries of all query-frontends.
-func (e *Engine) serveQueryAdmin(node *status.Node) {
+// serveQueryAdmin lets a query-frontend list and cancel the queries of all query-frontends. It returns nil in other
+// processes.
+func (e *Engine) serveQueryAdmin(node *status.Node) *queryadmin.API {
 	if e.frontend == nil {
-		return
+		return nil
 	}
 	api := &queryadmin.API{Tracker: e.frontend.Tracker(), CallOthers: e.callFrontends, Audit: node.Audit,
 		Actor: "anonymous", ScopeOf: func(r *http.Request) querytrack.Scope {
@@ -26,6 +27,9 @@ func (e *Engine) serveQueryAdmin(node *status.Node) {
 	if e.ports.Tokens != nil {
 		api.Actor = "token"
 	}
+	if e.frontends != nil {
+		api.Departed = e.frontends.Departed
+	}
 	api.Routes(e.routes)
 	node.AnswerQueries = func(request json.RawMessage) (any, error) {
 		var call queryadmin.Call
@@ -34,6 +38,7 @@ func (e *Engine) serveQueryAdmin(node *status.Node) {
 		}
 		return api.Answer(call), nil
 	}
+	return api
 }
 
 // callFrontends sends a call about queries to the other query-frontends.

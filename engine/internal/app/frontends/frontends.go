@@ -33,6 +33,10 @@ type Directory struct {
 
 	mu    sync.Mutex
 	known map[identity]role
+	// members has the query-frontends that were members at the last call of Others, by the names of their nodes.
+	members map[string]string
+	// departed has the time at which each former query-frontend was first missed, by its instance.
+	departed map[string]time.Time
 }
 
 // identity tells a process from an earlier one with the same name or address.
@@ -58,9 +62,7 @@ const (
 
 // Others returns the other query-frontends. unknown describes the nodes that have never responded, and may be one too.
 func (d *Directory) Others(ctx context.Context) (others []Frontend, unknown []string) {
-	nodes := slices.DeleteFunc(d.Gossip.Members(), func(n wire.Node) bool {
-		return n.Meta.Instance == "" || n.Addr == d.Gossip.Addr() // only tempod publishes an instance
-	})
+	nodes := d.otherNodes()
 	d.mu.Lock()
 	known := d.known
 	d.mu.Unlock()
@@ -96,7 +98,77 @@ func (d *Directory) Others(ctx context.Context) (others []Frontend, unknown []st
 		d.known = current
 		d.mu.Unlock()
 	}
+	d.noteDepartures(nodes, roles)
 	return others, unknown
+}
+
+// otherNodes returns the other members that are processes of tempod, which alone publishes an instance.
+func (d *Directory) otherNodes() []wire.Node {
+	return slices.DeleteFunc(d.Gossip.Members(), func(n wire.Node) bool {
+		return n.Meta.Instance == "" || n.Addr == d.Gossip.Addr()
+	})
+}
+
+// keepDeparted is how long a departure is remembered, which is longer than the lists of finished queries reach back.
+const keepDeparted = 20 * time.Minute
+
+// noteDepartures remembers the query-frontends that are no longer among the members.
+func (d *Directory) noteDepartures(nodes []wire.Node, roles []role) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	members := map[string]string{}
+	for i, n := range nodes {
+		if _, wasFrontend := d.members[n.Name]; wasFrontend || roles[i].isFrontend {
+			members[n.Name] = n.Meta.Instance
+		}
+	}
+	if d.departed == nil {
+		d.departed = map[string]time.Time{}
+	}
+	for name, instance := range d.members {
+		if _, isMember := members[name]; !isMember {
+			d.departed[instance] = time.Now()
+		}
+	}
+	maps.DeleteFunc(d.departed, func(_ string, at time.Time) bool { return time.Since(at) > keepDeparted })
+	d.members = members
+}
+
+// Departed returns the instances of the query-frontends that have been missed since a time, sorted.
+func (d *Directory) Departed(since time.Time) (instances []string) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for instance, at := range d.departed {
+		if at.After(since) {
+			instances = append(instances, instance)
+		}
+	}
+	slices.Sort(instances)
+	return instances
+}
+
+// CallAllNodes sends a request to all other processes, whatever their roles. It describes those that fail, or whose
+// response is no confirmation because their release does not know the request.
+func CallAllNodes[R any](ctx context.Context, d *Directory, request any, confirms func(*R) bool) (missing []string) {
+	nodes := d.otherNodes()
+	failures := make([]string, len(nodes))
+	ctx, cancel := context.WithTimeout(ctx, 3*callTimeout)
+	defer cancel()
+	var calls errgroup.Group
+	calls.SetLimit(4 * concurrentCalls)
+	for i, n := range nodes {
+		calls.Go(func() error {
+			var response R
+			if err := d.Gossip.Call(ctx, n.Addr, request, &response); err != nil {
+				failures[i] = fmt.Sprintf("%s: %v", n.Meta.Instance, err)
+			} else if !confirms(&response) {
+				failures[i] = n.Meta.Instance + ": it runs an earlier release, which cannot do this"
+			}
+			return nil
+		})
+	}
+	_ = calls.Wait() // the errors are in failures
+	return slices.DeleteFunc(failures, func(text string) bool { return text == "" })
 }
 
 func (d *Directory) ask(ctx context.Context, addr string) (role, error) {

@@ -29,7 +29,7 @@ func (c collector) Collect(out chan<- prometheus.Metric) {
 	if !c.limits.process.Has(config.TargetDistributor) {
 		return
 	}
-	all := c.limits.OfOperator()
+	all := c.limits.withTemporary()
 	defaults := limitsByName(all.For(tenant.Wildcard))
 	for name, value := range defaults {
 		out <- metric.NewConst(defaultLimitsDesc, prometheus.GaugeValue, float64(value), name)

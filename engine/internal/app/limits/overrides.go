@@ -1,5 +1,6 @@
 // Package limits knows the limits of each tenant, and derives from them where the tenant's spans go and how long they
-// are kept. The limits come from the configuration, the overrides file, and the tenant itself. Start with [Open].
+// are kept. The limits come from the configuration, the overrides file, temporary overrides, and the tenant
+// itself. Start with [Open].
 package limits
 
 import (
@@ -20,6 +21,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/app/config"
 	"github.com/ringctl/ringctl/engine/internal/write/forwarders"
 	"github.com/ringctl/ringctl/internal/spans/tenant"
+	"github.com/ringctl/ringctl/internal/spans/traceapi"
 	"github.com/ringctl/ringctl/internal/support/textfile"
 )
 
@@ -36,9 +38,11 @@ type Overrides struct {
 
 	distributor *config.DistributorConfig // nil if this process has none; set before Run
 
-	mu       sync.Mutex // guards what current is made of
-	operator *tenant.Overrides
-	settings map[string]tenant.Settings
+	mu        sync.Mutex // guards what current is made of
+	operator  *tenant.Overrides
+	temporary []traceapi.Override
+	adjusted  *tenant.Overrides // operator with temporary
+	settings  map[string]tenant.Settings
 }
 
 // Open reads the overrides file, if the configuration names one.
@@ -109,9 +113,23 @@ func (o *Overrides) SetSettings(settings map[string]tenant.Settings) {
 	o.combine()
 }
 
-// combine merges the settings of tenants over the limits of the operator. The caller holds mu.
+// SetTemporary replaces the blocks and limits that operators have set for a while.
+func (o *Overrides) SetTemporary(temporary []traceapi.Override) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.temporary = temporary
+	o.combine()
+}
+
+// combine merges the temporary overrides and the settings of tenants over the configured limits. The caller holds mu.
 func (o *Overrides) combine() {
-	all, err := o.operator.WithSettings(o.settings)
+	adjusted, err := o.operator.WithTemporary(o.temporary)
+	if err != nil {
+		o.log.Warn("temporary limits are ignored where they are invalid in combination with the configured overrides",
+			"err", err)
+	}
+	o.adjusted = adjusted
+	all, err := adjusted.WithSettings(o.settings)
 	if err != nil {
 		o.log.Warn("user-configurable overrides are ignored where they are invalid in combination with the "+
 			"configured overrides", "err", err)
@@ -119,7 +137,14 @@ func (o *Overrides) combine() {
 	o.current.Store(all)
 }
 
-// OfOperator returns the limits without the settings of tenants.
+// withTemporary returns the limits of the operator, including the temporary ones.
+func (o *Overrides) withTemporary() *tenant.Overrides {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return o.adjusted
+}
+
+// OfOperator returns the configured limits, without temporary overrides and the settings of tenants.
 func (o *Overrides) OfOperator() *tenant.Overrides {
 	o.mu.Lock()
 	defer o.mu.Unlock()

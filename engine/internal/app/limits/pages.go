@@ -90,7 +90,8 @@ func (o *Overrides) serveTenant(w http.ResponseWriter, r *http.Request) {
 // so it leaves out the other sections, which can name attributes and their values.
 func (o *Overrides) serveWriteLimits(w http.ResponseWriter, r *http.Request) {
 	viewer := server.ViewerOf(r.Context())
-	all, byTenant := o.OfOperator(), map[string]any{}
+	all := o.withTemporary()
+	byTenant := map[string]any{}
 	of := func(id string) any {
 		l := all.For(id)
 		return map[string]any{"ingestion": l.Ingestion, "global": l.Global}

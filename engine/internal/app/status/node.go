@@ -62,6 +62,14 @@ type Node struct {
 	HasRecorded func() bool
 	// AnswerQueries serves [ringapi.NodeRequest].Queries.
 	AnswerQueries func(json.RawMessage) (any, error)
+	// ReloadOverrides serves a [ReloadRequest].
+	ReloadOverrides func(context.Context) error
+}
+
+// ReloadRequest is the call with which a query-frontend announces a change of the temporary overrides. A node responds
+// with the same value when it has read them.
+type ReloadRequest struct {
+	ReloadOverrides bool `json:"reloadOverrides"`
 }
 
 // callTimeout bounds the work that ringctl or another node requests in a call. ringctl waits for two seconds.
@@ -84,6 +92,12 @@ func (p *Node) Serve(routes *server.Router) {
 		return
 	}
 	p.Rings.Cluster.HandleCalls(func(request []byte) (any, error) {
+		var reload ReloadRequest
+		if json.Unmarshal(request, &reload) == nil && reload.ReloadOverrides {
+			ctx, cancel := context.WithTimeout(context.Background(), callTimeout)
+			defer cancel()
+			return reload, p.ReloadOverrides(ctx)
+		}
 		granted, err := leases.Handle(request, time.Now())
 		var req ringapi.NodeRequest
 		_ = json.Unmarshal(request, &req) // err reports an invalid request

@@ -147,6 +147,7 @@ func New(cfg Config, blocks Blocks, queriers Queriers, runner JobRunner, now fun
 	f := &Frontend{cfg: cfg, blocks: blocks, queriers: queriers, runner: runner, now: now, log: log}
 	f.batches.perResponse = tracesPerResponse
 	f.tracker.Instance = cfg.Instance
+	f.tracker.Started = time.Now()
 	f.metrics = frontendMetrics{
 		tenants: &tenantMetrics{slos: cfg.SLOs, series: map[tenantOp]*queryCounts{}},
 		duration: metric.NewHistogramVec(prometheus.HistogramOpts{Name: "tempo_query_frontend_query_duration_seconds", Help: "Duration of queries.",

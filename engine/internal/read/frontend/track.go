@@ -43,6 +43,7 @@ func (s *session) track(req *query.Request, w timeRange) error {
 	}
 	for _, rule := range s.limits.blocked {
 		if rule.Matches(text, form) {
+			s.query.MarkBlocked()
 			return badRequest("the query is blocked by an operator (read.blocked_queries): %s", rule.Reason)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/support/querycost"
@@ -35,6 +36,8 @@ type Query struct {
 	began   time.Time
 	cancel  context.CancelCauseFunc
 	storage *querycost.Counter
+	// isBlocked is set if a rule has refused the query, and wasListed once an operator may have seen its ID.
+	isBlocked, wasListed atomic.Bool
 
 	mu             sync.Mutex
 	jobs, jobsDone int
@@ -67,6 +70,9 @@ func (q *Query) ID() string {
 	}
 	return fmt.Sprintf("%012x", q.id)
 }
+
+// MarkBlocked counts the query as blocked instead of failed.
+func (q *Query) MarkBlocked() { q.isBlocked.Store(true) }
 
 // StartJob counts a job that is sent to a querier.
 func (q *Query) StartJob() {
@@ -110,10 +116,11 @@ func (q *Query) Progress() Progress {
 }
 
 func (q *Query) describe(frontend string) traceapi.Query {
+	q.wasListed.Store(true)
 	p := q.Progress()
 	return traceapi.Query{ID: q.ID(), Frontend: frontend, Tenant: q.Tenant, Kind: q.Kind, Caller: cutCaller(q.Caller),
 		Text: Cut(q.Text), Form: q.Form, Start: timeOf(q.Start), End: timeOf(q.End), Age: p.Age.Seconds(),
-		Jobs: p.Jobs, JobsDone: p.JobsDone, Cost: p.Cost}
+		Jobs: p.Jobs, JobsDone: p.JobsDone, Cost: p.Cost, FormID: traceapi.FormID(q.Tenant, q.Form)}
 }
 
 func timeOf(ns int64) time.Time {

@@ -46,7 +46,9 @@ func (r *recent) add(q *Query, progress *Progress, failed bool) {
 		p.forms[keyOf(f)] = f
 	}
 	f.Count, f.Last = f.Count+1, now.UTC()
-	if failed {
+	if q.isBlocked.Load() {
+		f.Blocked++
+	} else if failed {
 		f.Failed++
 	}
 	f.Cost.Add(progress.Cost)
@@ -87,6 +89,9 @@ func (t *Tracker) Recent(s Scope) *traceapi.QueryFormList {
 		}
 	}
 	t.mu.Unlock()
+	if t.Started.After(list.Since) {
+		list.Since = t.Started.UTC()
+	}
 	return JoinRecent(list)
 }
 
@@ -96,6 +101,9 @@ func JoinRecent(lists ...*traceapi.QueryFormList) *traceapi.QueryFormList {
 	sums := map[formKey]*traceapi.QueryForm{}
 	for _, l := range lists {
 		all.Truncated = all.Truncated || l.Truncated
+		if l.Since.Before(all.Since) {
+			all.Since = l.Since
+		}
 		for _, f := range l.Forms {
 			if sum := sums[keyOf(&f)]; sum != nil {
 				addForm(sum, &f)
@@ -105,6 +113,7 @@ func JoinRecent(lists ...*traceapi.QueryFormList) *traceapi.QueryFormList {
 		}
 	}
 	for _, f := range slices.SortedFunc(maps.Values(sums), byCost) {
+		f.ID = traceapi.FormID(f.Tenant, f.Form)
 		all.Forms = append(all.Forms, *f)
 	}
 	return all
@@ -112,6 +121,7 @@ func JoinRecent(lists ...*traceapi.QueryFormList) *traceapi.QueryFormList {
 
 func addForm(sum, f *traceapi.QueryForm) {
 	sum.Count, sum.Failed = sum.Count+f.Count, sum.Failed+f.Failed
+	sum.Blocked += f.Blocked
 	sum.Cost.Add(f.Cost)
 	if f.Last.After(sum.Last) {
 		sum.Last = f.Last

@@ -7,11 +7,13 @@ package querytrack
 
 import (
 	"cmp"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"strconv"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/ringctl/ringctl/internal/spans/traceapi"
 )
@@ -19,11 +21,17 @@ import (
 // Tracker follows the queries of a query-frontend. The zero value is ready. It is safe for concurrent use.
 type Tracker struct {
 	Instance string // names the query-frontend in lists
+	// Started is the time from which it has counted queries.
+	Started time.Time
 
 	mu      sync.Mutex
 	running map[uint64]*Query
 	recent  recent
+	// ended has the latest finished queries that were in a list, so that an operator can still block one by its ID.
+	ended []endedQuery
 }
+
+type endedQuery struct{ id, formID string }
 
 // Scope selects the tenants whose queries a caller may see. The zero value selects none.
 type Scope struct {
@@ -59,7 +67,35 @@ func (t *Tracker) End(q *Query, failed bool) Progress {
 	defer t.mu.Unlock()
 	delete(t.running, q.id)
 	t.recent.add(q, &p, failed)
+	if q.wasListed.Load() {
+		kept := t.ended[max(len(t.ended)-maxEnded+1, 0):]
+		t.ended = append(kept, endedQuery{q.ID(), traceapi.FormID(q.Tenant, q.Form)})
+	}
 	return p
+}
+
+const maxEnded = 4096
+
+// Find returns the ID, the tenant and the text of the form that belongs to the ID of a query or of a form. It returns
+// nil if there is none.
+func (t *Tracker) Find(id string) *traceapi.QueryForm {
+	t.mu.Lock()
+	if i := slices.IndexFunc(t.ended, func(q endedQuery) bool { return q.id == id }); i >= 0 {
+		id = t.ended[i].formID
+	}
+	running := slices.Collect(maps.Values(t.running))
+	t.mu.Unlock()
+	for _, q := range running {
+		if formID := traceapi.FormID(q.Tenant, q.Form); q.ID() == id || formID == id {
+			return &traceapi.QueryForm{ID: formID, Tenant: q.Tenant, Form: q.Form}
+		}
+	}
+	for _, f := range t.Recent(Scope{All: true}).Forms {
+		if f.ID == id {
+			return &traceapi.QueryForm{ID: id, Tenant: f.Tenant, Form: f.Form}
+		}
+	}
+	return nil
 }
 
 // maxListed bounds a list of running queries.

@@ -103,3 +103,31 @@ func TestManyFormsStayBoundedAndKeepTheExpensiveOne(t *testing.T) {
 		}
 	})
 }
+
+func TestFindsAListedQueryAfterItsEnd(t *testing.T) {
+	var tracker Tracker
+	_, q := start(t.Context(), &tracker, "a", "slow")
+	listed := tracker.Running(everyone).Queries[0]
+	for _, end := range []func(){func() {}, func() { tracker.End(q, true) }} {
+		end()
+		for _, id := range []string{listed.ID, listed.FormID} {
+			if got := tracker.Find(id); got == nil || got.ID != listed.FormID || got.Form != "slow" {
+				t.Errorf("%s: got %+v, want the form of the query", id, got)
+			}
+		}
+	}
+	if got := tracker.Find(traceapi.FormID("b", "slow")); got != nil {
+		t.Errorf("got %+v for the form of another tenant", got)
+	}
+}
+
+func TestBlockedAttemptsSinceTheStartAreNoFailures(t *testing.T) {
+	tracker := Tracker{Started: time.Now()}
+	_, q := start(t.Context(), &tracker, "a", "slow")
+	q.MarkBlocked()
+	tracker.End(q, true)
+	list := JoinRecent(tracker.Recent(everyone), tracker.Recent(everyone))
+	if f := list.Forms[0]; f.Count != 2 || f.Blocked != 2 || f.Failed != 0 || !list.Since.Equal(tracker.Started) {
+		t.Errorf("got %+v, want two blocked attempts since %s", list, tracker.Started)
+	}
+}
