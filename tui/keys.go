@@ -71,11 +71,20 @@ func (m *Model) onPromptKey(key, text string) tea.Cmd {
 		if mode == promptCancel {
 			return m.cancelQueries(p.cancel, p.reason.Value())
 		}
+		if mode == promptOverride {
+			return m.confirmOverride(p.reason.Value())
+		}
+		if mode == promptLimits {
+			m.takeLimits(p.limits.Value())
+		}
 		if mode == promptQuery {
 			p.query.Remember()
 			return m.session.query(p.query.Value(), m.now)
 		}
 	default:
+		if key == "tab" && p.mode == promptOverride {
+			p.override.lasts = (p.override.lasts + 1) % len(overrideTimes)
+		}
 		p.line().HandleKey(key, text)
 		m.applyFilter()
 	}

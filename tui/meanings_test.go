@@ -18,7 +18,7 @@ import (
 var meanings = map[string]string{
 	"A": "^activate", "B": "rebalance", "D": "drain", "F": "^forget (everywhere|dead owner)", "I": "deactivate",
 	"L": "lock", "U": "unlock", "X": "^(forget|remove)…",
-	"Q": "queries", "C": "^cancel…", "T": "^cancel all", "b": "block rule",
+	"Q": "queries", "C": "^cancel…", "T": "^cancel all", "b": "block rule", "O": "(block|limit)…$",
 	"K": "kill", "P": "pause", "R": "restart", "+": "add node", "Z": "add zone", "!": "noisy",
 	"a": "zone", "c": "critical path", "d": "range", "e": "^next (problem|error|weak arc)", "f": "follow",
 	"i": "what if", "l": "log", "m": "drawing|table|map", "n": "^next|^more", "o": "owners|tokens",

@@ -69,6 +69,7 @@ func New(ctx context.Context, o Options) *Model {
 	m.session = newSession(ctx, o.Source, &m.opts, &m.requests)
 	m.prompt.input.Complete, m.prompt.query.Limit = m.complete, maxQuery
 	m.prompt.query.Suggest = m.completeQuery
+	m.prompt.limits.Suggest = completeLimits
 	return m
 }
 
@@ -154,6 +155,8 @@ func (m *Model) route(msg tea.Msg) tea.Cmd {
 		m.onQueries(msg)
 	case cancelledMsg:
 		m.onCancelled(msg)
+	case overriddenMsg:
+		m.onOverridden(msg)
 	case demoMsg:
 		return m.onDemo(msg)
 	case planMsg:
@@ -240,6 +243,10 @@ func (m *Model) act(a screen.Action) tea.Cmd {
 		return m.notifyOr(m.session.travel(a))
 	case screen.CancelQueries:
 		m.askToCancel(a)
+	case screen.BlockQueries:
+		m.askToBlock(a)
+	case screen.LimitTenant:
+		m.askToLimit(a)
 	case screen.Notify:
 		m.notify(a.Text)
 	default:

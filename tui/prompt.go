@@ -20,6 +20,8 @@ type prompt struct {
 	note     string           // precedes the number of choices for a query
 	reason   widget.Input
 	cancel   screen.CancelQueries
+	limits   widget.Input
+	override overrideDraft
 }
 
 type promptMode int
@@ -29,8 +31,15 @@ const (
 	promptCommand
 	promptFilter
 	promptQuery
-	promptCancel // takes the reason for cancelling queries
+	promptCancel   // takes the reason for cancelling queries
+	promptLimits   // takes new limits of a tenant
+	promptOverride // takes the reason for a block or for limits
 )
+
+// actsOnRow reports whether the user is confirming a change of the selected row, which must then stand still.
+func (p *prompt) actsOnRow() bool {
+	return p.mode == promptCancel || p.mode == promptLimits || p.mode == promptOverride
+}
 
 // maxQuery bounds the characters of a query.
 const maxQuery = 16 << 10
@@ -40,8 +49,10 @@ func (p *prompt) line() *widget.Input {
 	switch p.mode {
 	case promptQuery:
 		return &p.query
-	case promptCancel:
+	case promptCancel, promptOverride:
 		return &p.reason
+	case promptLimits:
+		return &p.limits
 	default:
 		return &p.input
 	}
@@ -64,6 +75,12 @@ func (p *prompt) view(footer, body widget.Canvas, describe func(choice string) s
 	if p.mode == promptCancel {
 		subject := cmp.Or(p.cancel.ID, "all queries") + " of " + footer.Fit(p.cancel.Tenant, footer.W/4)
 		sign = "Enter cancels " + subject + ". Reason: "
+	}
+	if p.mode == promptLimits {
+		sign = p.override.limitsSign(footer)
+	}
+	if p.mode == promptOverride {
+		sign = p.override.reasonSign(footer)
 	}
 	x := footer.Text(1, 0, t.Accent, sign)
 	field := footer.Sub(x, 0, footer.W-x-1, 1)
@@ -102,7 +119,7 @@ func (p *prompt) view(footer, body widget.Canvas, describe func(choice string) s
 
 // describeChoice describes a command while its name is being typed.
 func (p *prompt) describeChoice(choice string) string {
-	if p.mode == promptQuery || strings.Contains(p.input.Value(), " ") {
+	if p.mode != promptCommand || strings.Contains(p.input.Value(), " ") {
 		return ""
 	}
 	if c := findCommand(choice); c != nil {

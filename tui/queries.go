@@ -14,14 +14,18 @@ import (
 	"github.com/ringctl/ringctl/tui/screen"
 )
 
-// querySource lists and cancels the queries of tempod. The Traces of a live cluster have these methods.
+// querySource lists, cancels and blocks the queries of tempod, and changes its limits. The Traces of a live cluster
+// have these methods.
 type querySource interface {
 	RunningQueries(ctx context.Context, tenant string) (*traceapi.QueryList, error)
 	RecentQueries(ctx context.Context, tenant string) (*traceapi.QueryFormList, error)
 	CancelQuery(ctx context.Context, tenant, id, reason string) (*traceapi.Query, error)
+	Overrides(ctx context.Context) (*traceapi.OverrideList, error)
+	Override(ctx context.Context, req traceapi.OverrideRequest) (*traceapi.OverrideList, error)
+	Lift(ctx context.Context, id, reason string) (*traceapi.OverrideList, error)
 }
 
-// queries reads the queries of the cluster while their screen is shown.
+// queries reads the queries of the cluster while their screen, or that of the tenants, is shown.
 type queries struct {
 	source    querySource // nil if the cluster has none
 	isReading bool
@@ -30,10 +34,11 @@ type queries struct {
 
 type (
 	queriesMsg struct {
-		queries *queries
-		running *traceapi.QueryList
-		recent  *traceapi.QueryFormList
-		err     error
+		queries   *queries
+		running   *traceapi.QueryList
+		recent    *traceapi.QueryFormList
+		overrides []traceapi.Override
+		err       error
 	}
 	cancelledMsg struct {
 		text string
@@ -44,6 +49,7 @@ type (
 
 const (
 	queriesPause   = 500 * time.Millisecond // so that each tick of the clock starts a reading
+	tenantsPause   = 5 * time.Second
 	queriesTimeout = 10 * time.Second
 	// concurrentCancels bounds the requests that cancel the queries of a tenant.
 	concurrentCancels = 8
@@ -57,14 +63,16 @@ func (m *Model) showQueries() tea.Cmd {
 		return m.notifyOr(nil, "queries can be read from a running cluster of tempod only")
 	}
 	m.session.screens.enter("queries")
+	m.session.queries.due = m.now
 	return nil
 }
 
 // readQueriesIfDue keeps the screen up to date. It stands still while the user types a reason, or has paused it.
 func (m *Model) readQueriesIfDue() tea.Cmd {
 	s, q := m.session, m.session.queries
-	isHeld := s.timeline.paused || m.prompt.mode == promptCancel
-	if s.screens.current != "queries" || isHeld || q.isReading || m.now.Before(q.due) {
+	isHeld := s.timeline.paused || m.prompt.actsOnRow()
+	isShown := s.screens.current == "queries" || (s.screens.current == "tenants" && q.source != nil)
+	if !isShown || isHeld || q.isReading || m.now.Before(q.due) {
 		return nil
 	}
 	q.isReading = true
@@ -76,15 +84,32 @@ func (m *Model) readQueriesIfDue() tea.Cmd {
 		if msg.err == nil {
 			msg.recent, msg.err = q.source.RecentQueries(ctx, allTenants)
 		}
+		if msg.err != nil {
+			return msg
+		}
+		if list, err := q.source.Overrides(ctx); err == nil { // the queries matter most while the bucket is down
+			msg.overrides = list.Overrides
+		}
 		return msg
 	}
 }
 
 func (m *Model) onQueries(msg queriesMsg) {
-	msg.queries.isReading, msg.queries.due = false, m.now.Add(queriesPause)
-	if msg.queries == m.session.queries && m.prompt.mode != promptCancel {
-		m.session.screens.queries.Set(msg.running, msg.recent, msg.err)
+	screens := &m.session.screens
+	msg.queries.isReading = false
+	msg.queries.due = m.now.Add(queriesPause)
+	if screens.current == "tenants" {
+		msg.queries.due = m.now.Add(tenantsPause)
 	}
+	if msg.queries != m.session.queries || m.prompt.actsOnRow() {
+		return
+	}
+	screens.queries.Set(msg.running, msg.recent, msg.overrides, msg.err)
+	if msg.err != nil {
+		screens.tenants.SetQueries(nil, nil)
+		return
+	}
+	screens.tenants.SetQueries(traceapi.LoadByTenant(msg.running, msg.recent), msg.overrides)
 }
 
 // askToCancel asks for the reason of a cancellation, which also confirms it.
@@ -126,7 +151,7 @@ func (m *Model) cancelQueries(a screen.CancelQueries, reason string) tea.Cmd {
 		_ = requests.Wait() // the errors are in errs
 		msg := cancelledMsg{text: describeCancellation(errs)}
 		if a.ID != "" && errs[0] == nil {
-			msg.text += "; if it returns, press b for an override that blocks it"
+			msg.text += "; if it returns, press O to block it"
 			msg.query = a
 		}
 		return msg

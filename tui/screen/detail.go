@@ -119,7 +119,11 @@ func (d *Detail) partitionKey(key string) (Action, bool) {
 // Hints returns the keys of this screen.
 func (d *Detail) Hints() []Hint {
 	if d.isPartition {
-		return slices.Concat(partitionHints, []Hint{{"y", "copy"}, {"esc", "back"}})
+		var changes []Hint
+		if ring, p := d.partition(); p != nil {
+			changes = partitionHints(d.scene.Snap, ring, p)
+		}
+		return slices.Concat(changes, []Hint{{"y", "copy"}, {"esc", "back"}})
 	}
 	hints := slices.Concat(forgetHints, []Hint{{"i", "what if"}, {"y", "copy"}, {"esc", "back"}})
 	if ring, _ := d.instance(); ring != nil && ring.Name == "ingester" {

@@ -18,6 +18,7 @@ const (
 	keyLock             = "L"
 	keyUnlock           = "U"
 	keyRebalance        = "B"
+	keyOverride         = "O" // block the selected query, or limit the selected tenant
 )
 
 // partitionActions are the changes of a partition by their keys.
@@ -27,11 +28,33 @@ var partitionActions = map[string]client.Action{
 }
 
 var (
-	partitionHints = []Hint{{keyDeactivate, "deactivate…"}, {keyActivate, "activate…"}, {keyDrain, "drain…"},
-		{keyRemove, "remove…"}, {keyForgetEverywhere, "forget dead owner…"}, {keyLock + " " + keyUnlock, "lock, unlock…"}}
 	forgetHints = []Hint{{keyRemove, "forget…"}, {keyForgetEverywhere, "forget everywhere…"}}
 	jobHints    = []Hint{{keyDrain, "drain…"}, {keyRebalance, "rebalance…"}, {keyActivate, "activate again…"}}
 )
+
+// partitionHints returns the keys that can change a partition as it is now, its next step first.
+func partitionHints(s *model.Snapshot, ring *model.PartitionRing, p *model.Partition) (hints []Hint) {
+	offer := func(isPossible bool, key, does string) {
+		if isPossible {
+			hints = append(hints, Hint{key, does})
+		}
+	}
+	mayBecome := func(state string) bool {
+		isOther := p.State != state && p.State != client.StateGone
+		return isOther && !p.Locked && len(s.JudgePartition(ring, p.ID, state)) == 0
+	}
+	isOnItsWayOut := p.State == "INACTIVE" || p.State == client.StateGone
+	isAbandoned := p.State == "PENDING" && len(p.Owners) == 0
+	isDead := func(o model.Owner) bool { return o.Health != model.Healthy }
+	offer(isOnItsWayOut || mayBecome("INACTIVE"), keyDrain, "drain and remove…")
+	offer(isAbandoned, keyRemove, "remove…")
+	offer(mayBecome("INACTIVE"), keyDeactivate, "deactivate…")
+	offer(mayBecome("ACTIVE"), keyActivate, "activate…")
+	offer(slices.ContainsFunc(p.Owners, isDead), keyForgetEverywhere, "forget dead owner…")
+	offer(p.Locked, keyUnlock, "unlock…")
+	offer(!p.Locked && p.State != client.StateGone, keyLock, "lock…")
+	return hints
+}
 
 // instanceChange returns the proposal of a key; nil if it has none. A drain applies to the selected instance, and
 // forgetting to the marked ones.

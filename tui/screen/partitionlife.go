@@ -190,13 +190,18 @@ func (l *life) steps(w int) []line {
 		return stageLines(t, steps[ternary(l.compact, current, 0):], w)
 	case l.part.State == "PENDING":
 		return wrapped(t.Dim, "", t.Text, "Its owners activate it. Press A to activate it at once.", w)
+	case l.part.State == "ACTIVE" && l.part.Locked:
+		return wrapped(t.Dim, "", t.Text, "To scale down, first press U to unlock it.", w)
 	case l.part.State == "ACTIVE":
+		if reasons := l.scene.Snap.JudgePartition(l.ring, l.part.ID, "INACTIVE"); len(reasons) > 0 {
+			return wrapped(t.Dim, "", t.Text, "It must stay ACTIVE, because "+reasons[0].Text+".", w)
+		}
 		window := "for a time that the cluster does not report"
 		if l.ring.WindowFrom() == model.SourceCluster && l.ring.Window() > 0 {
 			window = "for " + age(l.ring.Window())
 		}
-		return wrapped(t.Dim, "", t.Text, "To scale down, press I to deactivate it. Queries then need its owners "+
-			window+", and blocks must contain its data. Or press D for a drain, which makes all steps.", w)
+		return wrapped(t.Dim, "", t.Text, "To scale down, press D, which makes all steps. Queries still need its "+
+			"owners "+window+", and blocks must contain its data.", w)
 	case l.scene.Details.TooLarge:
 		return wrapped(t.Dim, "", t.Unknown, "unknown: this cluster is too large to read all views here; "+
 			"run ringctl partitions", w)

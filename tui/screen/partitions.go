@@ -154,6 +154,10 @@ func (p *Partitions) partitionKey(key string, part *model.Partition) (Action, bo
 
 // Hints returns the keys of this screen.
 func (p *Partitions) Hints() []Hint {
-	return slices.Concat([]Hint{{"enter", "details"}}, partitionHints,
+	var changes []Hint
+	if i := p.selected(); i >= 0 {
+		changes = partitionHints(p.scene.Snap, p.ring(), &p.all[i])
+	}
+	return slices.Concat([]Hint{{"enter", "details"}}, changes,
 		[]Hint{{"e", "next problem"}, {"n", "next ring"}, {"space", "mark"}, {"s", "sort"}})
 }

@@ -21,14 +21,24 @@ type CancelQueries struct{ Tenant, ID string }
 
 func (CancelQueries) isAction() {}
 
+// BlockQueries blocks a tenant's queries of a form, or lifts the block if there is one.
+type BlockQueries struct {
+	Tenant, FormID string
+	IsBlocked      bool
+}
+
+func (BlockQueries) isAction() {}
+
 // Queries lists the running queries, and below them the finished ones by their form.
 type Queries struct {
 	running, recent queryTable
 	inRecent        bool // the keys apply to the lower table
+	isChosen        bool // inRecent no longer follows the lists
 	isRead          bool
 	since           time.Time
 	remark          string // about what the lists lack
 	err             error
+	blocks          map[string]traceapi.Override // by the ID of the form
 	// asked is the query of the last C. Once it is cancelled, it stays selected until the user selects another row.
 	// Otherwise the cursor would land on the next query, and b would copy a rule for that one.
 	asked       queryRow
@@ -38,6 +48,7 @@ type Queries struct {
 // queryRow is a running query, or a form of finished ones.
 type queryRow struct {
 	id, tenant, text, form string
+	formID                 string
 	caller                 traceapi.Caller
 	cost                   traceapi.QueryCost
 	timeRange, took        float64
@@ -54,7 +65,9 @@ type queryTable struct {
 func (*Queries) Show(*viewmodel.Scene, *viewmodel.Feed) {}
 
 // Set replaces the lists, or shows the error of reading them.
-func (q *Queries) Set(running *traceapi.QueryList, recent *traceapi.QueryFormList, err error) {
+func (q *Queries) Set(running *traceapi.QueryList, recent *traceapi.QueryFormList, overrides []traceapi.Override,
+	err error,
+) {
 	q.isRead, q.err, q.running.all, q.recent.all = true, err, nil, nil
 	defer q.SetFilter(q.Filter())
 	if err != nil {
@@ -63,17 +76,37 @@ func (q *Queries) Set(running *traceapi.QueryList, recent *traceapi.QueryFormLis
 	for _, x := range running.Queries {
 		q.running.all = append(q.running.all, queryRow{id: x.ID, tenant: x.Tenant, text: x.Text, form: x.Form,
 			caller: x.Caller, cost: x.Cost, timeRange: x.Range(), took: x.Age,
-			amount: fmt.Sprintf("%d/%d", x.JobsDone, x.Jobs), source: x})
+			amount: fmt.Sprintf("%d/%d", x.JobsDone, x.Jobs), formID: x.FormID, source: x})
 	}
 	for _, x := range recent.Forms {
 		q.recent.all = append(q.recent.all, queryRow{tenant: x.Tenant, text: x.Form, form: x.Form, caller: x.Caller,
-			cost: x.Cost, timeRange: x.Range, took: x.Longest, amount: strconv.Itoa(x.Count), source: x})
+			cost: x.Cost, timeRange: x.Range, took: x.Longest, amount: strconv.Itoa(x.Count), formID: x.ID, source: x})
 	}
+	q.setBlocks(overrides)
 	q.since, q.remark = recent.Since, ""
+	if !q.isChosen { // a dashboard's queries are short, so often only the lower list has rows
+		q.inRecent = len(q.running.all) == 0 && len(q.recent.all) > 0
+		q.isChosen = len(q.running.all)+len(q.recent.all) > 0
+	}
 	if missing := slices.Concat(running.Missing, recent.Missing); len(missing) > 0 {
 		q.remark = "partial: " + missing[0]
 	} else if running.Omitted > 0 || recent.Truncated {
 		q.remark = "cheap queries are missing, because there are too many"
+	}
+}
+
+// setBlocks notes the blocks in force. One whose queries have ceased gets a row, so that it can be lifted.
+func (q *Queries) setBlocks(overrides []traceapi.Override) {
+	q.blocks = map[string]traceapi.Override{}
+	for _, o := range overrides {
+		if !o.IsBlock() {
+			continue
+		}
+		q.blocks[o.ID] = o
+		if !slices.ContainsFunc(q.recent.all, func(r queryRow) bool { return r.formID == o.ID }) {
+			q.recent.all = append(q.recent.all,
+				queryRow{tenant: o.Tenant, text: o.Form, form: o.Form, formID: o.ID, amount: "0", source: o})
+		}
 	}
 }
 
@@ -125,11 +158,12 @@ func (q *Queries) Click(x, y int) bool {
 	return inRunning || inRecent
 }
 
-// HandleKey moves, cancels and copies.
+// HandleKey moves, cancels, blocks and copies.
 func (q *Queries) HandleKey(key string) (Action, bool) {
 	t := q.focused()
 	if key == "v" {
 		q.inRecent = !q.inRecent
+		q.isChosen = true
 		q.isCancelled = false
 		return nil, true
 	}
@@ -137,7 +171,7 @@ func (q *Queries) HandleKey(key string) (Action, bool) {
 		q.isCancelled = false
 		return nil, true
 	}
-	if !slices.Contains([]string{"C", "T", "b", "y"}, key) {
+	if !slices.Contains([]string{keyOverride, "C", "T", "b", "y"}, key) {
 		return nil, false
 	}
 	row := q.selected()
@@ -149,6 +183,9 @@ func (q *Queries) HandleKey(key string) (Action, bool) {
 		return Copy{What: "query", Text: jsonText(row.source)}, true
 	case key == "b":
 		return Copy{What: "a rule for the overrides of " + row.tenant, Text: blockingRule(row.form)}, true
+	case key == keyOverride:
+		_, isBlocked := q.blocks[row.formID]
+		return BlockQueries{Tenant: row.tenant, FormID: row.formID, IsBlocked: isBlocked}, true
 	case key == "T":
 		return CancelQueries{Tenant: row.tenant}, true
 	case row.id == "":
@@ -167,7 +204,11 @@ func blockingRule(form string) string {
 
 // Hints returns the keys of this screen.
 func (q *Queries) Hints() []Hint {
-	return []Hint{{"C", "cancel…"}, {"T", "cancel all of the tenant…"}, {"v", "view other list"},
+	block := Hint{keyOverride, "block…"}
+	if row := q.selected(); row != nil && q.blocks[row.formID].ID != "" {
+		block.Does = "lift the block…"
+	}
+	return []Hint{block, {"C", "cancel…"}, {"v", "view other list"}, {"T", "cancel all of the tenant…"},
 		{"b", "copy a block rule"}, {"/", "filter"}, {"y", "copy"}}
 }
 
@@ -184,13 +225,19 @@ func (q *Queries) View(c widget.Canvas, env Env) {
 		c.In(1, 0, c.W-2, c.Theme.Warn, c.Theme.Glyph.Warn+" "+q.remark)
 		c = c.Below(1)
 	}
+	blockMark := func(r *queryRow) string {
+		if block, isBlocked := q.blocks[r.formID]; isBlocked {
+			return "[blocked " + age(max(block.Until.Sub(env.Now), 0)) + "] "
+		}
+		return ""
+	}
 	const details = 3
 	h := (c.H - details) / 2
 	upper := c.Top(h).Box("Running queries", q.running.ofAll(strconv.Itoa(len(q.running.rows)))).Inset(1)
-	q.running.draw(upper, "AGE", "JOBS", "QUERY", "no query is running")
+	q.running.draw(upper, "AGE", "JOBS", "QUERY", "no query is running", blockMark)
 	title := "Finished in the last " + since(env.Now, q.since)
 	lower := c.Sub(0, h, c.W, c.H-details-h).Box(title, q.recent.ofAll(count(len(q.recent.rows), "form"))).Inset(1)
-	q.recent.draw(lower, "LONGEST", "COUNT", "FORM", "no query has ended")
+	q.recent.draw(lower, "LONGEST", "COUNT", "FORM", "no query has ended", blockMark)
 	otherCursor := ternary(q.inRecent, upper, lower).Sub(0, 1, 1, h-3)
 	otherCursor.Fill(widget.Style{})
 	inFull := c.Sub(1, c.H-details, c.W-2, details)
@@ -199,7 +246,7 @@ func (q *Queries) View(c widget.Canvas, env Env) {
 		cursor.Fill(widget.Style{})
 	}
 	if row := q.selected(); row != nil {
-		row.drawInFull(inFull, ternary(q.isCancelled, "the cancelled query", row.id))
+		row.drawInFull(inFull, ternary(q.isCancelled, "the cancelled query", row.id), q.blocks[row.formID].Reason)
 	}
 }
 
@@ -211,10 +258,13 @@ func (t *queryTable) ofAll(shown string) string {
 	return shown
 }
 
-func (r *queryRow) drawInFull(c widget.Canvas, name string) {
+func (r *queryRow) drawInFull(c widget.Canvas, name, blockReason string) {
 	about := strings.TrimSpace(name + " from " + cmp.Or(r.caller.String(), "the cluster itself"))
 	if r.caller.Panel != "" {
 		about += ", panel " + r.caller.Panel
+	}
+	if blockReason != "" {
+		about = "blocked: " + blockReason + "; " + about
 	}
 	c.In(0, 0, c.W, c.Theme.Dim, about+"; has read "+humanize.Bytes(r.cost.Bytes))
 	for y, line := range widget.Wrap(r.text, c.W) {
@@ -222,7 +272,7 @@ func (r *queryRow) drawInFull(c widget.Canvas, name string) {
 	}
 }
 
-func (t *queryTable) draw(c widget.Canvas, took, amount, text, empty string) {
+func (t *queryTable) draw(c widget.Canvas, took, amount, text, empty string, blockMark func(*queryRow) string) {
 	if len(t.rows) == 0 {
 		Notice(c, c.Theme.Dim, ternary(len(t.all) == 0, empty, "no query matches /"+t.filter.String()))
 		return
@@ -251,6 +301,6 @@ func (t *queryTable) draw(c widget.Canvas, took, amount, text, empty string) {
 		of(column{title: "TENANT", width: min(tenants, 20), keep: always}, func(r *queryRow) string { return r.tenant }),
 		of(column{title: "CALLER", width: min(callers, 32), keep: 60},
 			func(r *queryRow) string { return r.caller.String() }),
-		of(column{title: text, width: 24, keep: always}, func(r *queryRow) string { return r.text }),
+		of(column{title: text, width: 24, keep: always}, func(r *queryRow) string { return blockMark(r) + r.text }),
 	}.layPlain(c.W, false).drawList(c, &t.list, len(t.rows), func(i int) *queryRow { return &t.all[t.rows[i]] })
 }

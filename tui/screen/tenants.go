@@ -2,11 +2,15 @@ package screen
 
 import (
 	"cmp"
+	"maps"
 	"slices"
+	"time"
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/judge/load"
+	"github.com/ringctl/ringctl/internal/spans/traceapi"
 	"github.com/ringctl/ringctl/internal/support/humanize"
+	"github.com/ringctl/ringctl/internal/tracing/tracetree"
 	"github.com/ringctl/ringctl/tui/viewmodel"
 	"github.com/ringctl/ringctl/tui/widget"
 )
@@ -19,6 +23,42 @@ type Tenants struct {
 	ring, instance string
 	all            []*load.Tenant
 	parts          map[string]load.Part // on the instance, by tenant
+	// queries is nil if the cluster does not list them. limits has the temporary ones, by tenant.
+	queries map[string]*traceapi.QueryLoad
+	limits  map[string][]traceapi.Override
+}
+
+// LimitTenant changes limits of a tenant for a while. InForce has the IDs of its temporary limits.
+type LimitTenant struct {
+	Tenant  string
+	InForce []string
+}
+
+func (LimitTenant) isAction() {}
+
+// SetQueries sets the load of queries by tenant, and the temporary overrides.
+func (t *Tenants) SetQueries(queries map[string]*traceapi.QueryLoad, overrides []traceapi.Override) {
+	t.queries = queries
+	t.limits = map[string][]traceapi.Override{}
+	for _, o := range overrides {
+		if !o.IsBlock() {
+			t.limits[o.Tenant] = append(t.limits[o.Tenant], o)
+		}
+	}
+	t.collect()
+}
+
+// withReaders returns some tenants, followed by those that only send queries or have a temporary limit.
+func (t *Tenants) withReaders(writers []*load.Tenant) []*load.Tenant {
+	all := slices.Clip(writers)
+	ids := slices.AppendSeq(slices.Collect(maps.Keys(t.queries)), maps.Keys(t.limits))
+	slices.Sort(ids)
+	for _, id := range slices.Compact(ids) {
+		if t.scene.Load.Tenant(id) == nil {
+			all = append(all, &load.Tenant{ID: id, Unit: "spans"})
+		}
+	}
+	return all
 }
 
 // Show sets the data to draw.
@@ -43,7 +83,7 @@ func (t *Tenants) SetInstance(ring, id string) {
 func (t *Tenants) collect() {
 	t.all, t.parts = nil, map[string]load.Part{}
 	if t.scene != nil && t.scene.Load != nil {
-		t.all = t.scene.Load.Tenants
+		t.all = t.withReaders(t.scene.Load.Tenants)
 	}
 	order := load.Order(load.Orders[t.order])
 	if t.instance != "" && t.all != nil {
@@ -81,6 +121,12 @@ func (t *Tenants) HandleKey(key string) (Action, bool) {
 			return Select{Ring: parts[0].Ring, ID: parts[0].Instance}, true
 		}
 		return Notify{Text: "no instance has writes of " + t.all[i].ID}, true
+	case i >= 0 && key == keyOverride:
+		limit := LimitTenant{Tenant: t.all[i].ID}
+		for _, o := range t.limits[limit.Tenant] {
+			limit.InForce = append(limit.InForce, o.ID)
+		}
+		return limit, true
 	case i >= 0 && key == "y":
 		return Copy{What: "tenant " + t.all[i].ID, Text: jsonText(t.all[i])}, true
 	default:
@@ -91,10 +137,14 @@ func (t *Tenants) HandleKey(key string) (Action, bool) {
 
 // Hints returns the keys of this screen.
 func (t *Tenants) Hints() []Hint {
+	hints := []Hint{{"u", "its busiest instance"}, {"s", "sort"}, {"/", "filter"}, {"y", "copy"}}
 	if t.instance != "" {
-		return []Hint{{"u", "back to the instance"}, {"0", "all tenants"}, {"s", "sort"}, {"/", "filter"}}
+		hints = []Hint{{"u", "back to the instance"}, {"0", "all tenants"}, {"s", "sort"}, {"/", "filter"}}
 	}
-	return []Hint{{"u", "its busiest instance"}, {"s", "sort"}, {"/", "filter"}, {"y", "copy"}}
+	if t.queries != nil {
+		return append([]Hint{{keyOverride, "limit…"}, {"Q", "queries"}}, hints...)
+	}
+	return hints
 }
 
 // View draws the table, and below it the selected tenant.
@@ -116,7 +166,7 @@ func (t *Tenants) View(c widget.Canvas, env Env) {
 	switch {
 	case len(t.rows) > 0:
 		t.tenantTable(in)
-		t.explain(c.Below(h), t.all[t.selected()])
+		t.explain(c.Below(h), t.all[t.selected()], env.Now)
 	case t.filter.Empty():
 		Notice(in, c.Theme.Strong, "no tenant has written yet")
 	default:
@@ -144,7 +194,7 @@ func (t *Tenants) tenantTable(c widget.Canvas) {
 		return x.Limit
 	}
 	refused := func(th *widget.Theme, x row) widget.Style { return ternary(x.Reason() == "", th.Dim, th.Bad) }
-	fields[row]{{
+	columns := fields[row]{{
 		column: column{title: "TENANT", width: min(widest, c.W/3), keep: always, sorted: sorted("tenant")},
 		cell:   func(th *widget.Theme, x row) (widget.Style, string) { return th.Strong, x.ID },
 	}, {
@@ -181,13 +231,33 @@ func (t *Tenants) tenantTable(c widget.Canvas) {
 	}, {
 		column: column{title: "STORED", width: 7, right: true, keep: 40, sorted: sorted("stored")},
 		cell:   func(th *widget.Theme, x row) (widget.Style, string) { return th.Dim, load.Cell(x.StoredBytes, "B") },
-	}}.layPlain(c.W, false).drawList(c, &t.list, len(t.rows), func(i int) row { return t.all[t.rows[i]] })
+	}}
+	if t.queries != nil {
+		columns = append(columns, field[row]{
+			column: column{title: "JOB TIME", width: 9, right: true, keep: 85},
+			cell:   func(th *widget.Theme, x row) (widget.Style, string) { return th.Text, t.jobTime(x.ID) },
+		})
+	}
+	columns.layPlain(c.W, false).drawList(c, &t.list, len(t.rows), func(i int) row { return t.all[t.rows[i]] })
 }
 
-// explain draws the problems of a tenant, and its load on its busiest instances.
-func (t *Tenants) explain(c widget.Canvas, x *load.Tenant) {
+// jobTime returns the time that the recent queries of a tenant have spent on queriers.
+func (t *Tenants) jobTime(tenant string) string {
+	q := t.queries[tenant]
+	if q == nil {
+		return "-"
+	}
+	return tracetree.FormatDuration(time.Duration(q.Cost.JobTime*float64(time.Second))) + ternary(q.Partial, "+", "")
+}
+
+// explain draws the temporary limits and the problems of a tenant, and its load on its busiest instances.
+func (t *Tenants) explain(c widget.Canvas, x *load.Tenant, now time.Time) {
 	parts, y := t.scene.Load.Parts(x.ID, ""), 0
 	in, th := c.Box(x.ID, "writes to "+count(len(parts), "instance")).Inset(1), c.Theme
+	for _, o := range t.limits[x.ID] {
+		in.In(2, y, in.W-2, th.Warn, o.Key+"="+o.Value+" for "+age(max(o.Until.Sub(now), 0))+": "+o.Reason)
+		y++
+	}
 	for _, p := range t.scene.Load.Problems {
 		if p.Subject != x.ID {
 			continue
