@@ -59,6 +59,9 @@ func (m *Model) askToLimit(a screen.LimitTenant) {
 // completeLimits offers the keys of limits without their sections.
 func completeLimits(before string) (start int, choices []string) {
 	start = strings.LastIndexByte(before, ' ') + 1
+	if strings.HasSuffix(before[:start], "= ") { // the value follows
+		return start, nil
+	}
 	for _, key := range tenant.AdjustableKeys() {
 		if _, name, _ := strings.Cut(key, "."); strings.HasPrefix(name, before[start:]) {
 			choices = append(choices, name+"=")

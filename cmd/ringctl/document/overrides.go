@@ -45,7 +45,7 @@ func Limits(limits []traceapi.Limit) *render.Document {
 	return d
 }
 
-// TenantDetails is what the query-frontends of tempod know about tenants. Each field is nil if it is unknown.
+// TenantDetails holds the queries and the limits of the tenants of tempod. Each field is nil if it is unknown.
 type TenantDetails struct {
 	Queries map[string]*traceapi.QueryLoad
 	Limits  *traceapi.LimitList

@@ -27,9 +27,9 @@ type overrideOptions struct {
 	lift   bool
 }
 
-const overridesHelp = `The change reaches all processes within seconds, survives restarts, and ends by itself after --for. If the
-cluster has tokens, --token-file must hold the token of ring_admin.token_file, or one with admin access to all
-tenants. Otherwise tempod takes the change only over loopback, which includes --kube.`
+const overridesHelp = `The change reaches all processes within seconds, survives restarts, and ends by itself
+after --for. If the cluster has tokens, --token-file must hold the token of ring_admin.token_file, or one with admin
+access to all tenants. Otherwise tempod takes the change only over loopback, which includes --kube.`
 
 func (o *overrideOptions) addChangeFlags(c *cobra.Command, reasonUsage string) *cobra.Command {
 	c.Flags().StringVar(&o.reason, "reason", "", reasonUsage)

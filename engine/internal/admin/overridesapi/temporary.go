@@ -24,7 +24,7 @@ const (
 	temporaryObject = folder + temporaryID + ".json"
 	// maxTemporary bounds the document in bytes.
 	maxTemporary = 4 << 20
-	// RetryEvery is the pause after a failed reading, and between the readings of a process that nobody can notify.
+	// RetryEvery is the pause after a failed reading, and between the readings of a process without gossip.
 	RetryEvery = 5 * time.Second
 )
 

@@ -23,7 +23,7 @@ type shownResult struct {
 
 const keptResults = 32
 
-// add keeps the result of a request, and returns its ID, which nobody else can guess.
+// add keeps the result of a request, and returns its ID, which other users cannot guess.
 func (rs *results) add(q *request, result *client.Result) (id string) {
 	rs.mu.Lock()
 	defer rs.mu.Unlock()

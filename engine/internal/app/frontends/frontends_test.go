@@ -54,7 +54,8 @@ func TestCallAllNodesNamesThoseThatDoNotConfirm(t *testing.T) {
 		c.add(role, role, role)
 	}
 	got := CallAllNodes(t.Context(), &Directory{Gossip: c}, nil, func(n *ringapi.Node) bool { return n.Roles[0] == "new" })
-	if want := []string{"old: it runs an earlier release, which cannot do this", "hung: timeout"}; !slices.Equal(got, want) {
+	want := []string{"old: it runs an earlier release, which cannot do this", "hung: timeout"}
+	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
