@@ -41,15 +41,16 @@ func TestQueriesOfTwoFrontends(t *testing.T) {
 
 	o := newOperator(t, one)
 	for name, want := range map[string]string{
-		"a": "a 2 0 { .user = ? };", "b": "b 1 0 { .secret = ? };b 1 1 { .slow = ? };",
-		"all": "a 2 0 { .user = ? };b 1 0 { .secret = ? };b 1 1 { .slow = ? };",
+		"a": "a 2 0 0 { .user = ? };", "b": "b 1 0 0 { .secret = ? };b 1 0 1 { .slow = ? };",
+		"all": "a 2 0 0 { .user = ? };b 1 0 0 { .secret = ? };b 1 0 1 { .slow = ? };",
 	} {
 		for _, n := range c.nodes {
 			var doc struct{ Data traceapi.QueryFormList }
 			out := o.runAt(n, 0, "QueryFormList", "queries", "--recent", "-o", "json", "--token-file", file(name, token(name)))
 			must(t, json.Unmarshal([]byte(out), &doc))
 			for _, f := range doc.Data.Forms {
-				if row := fmt.Sprintf("%s %d %d %s;", f.Tenant, f.Count, f.Failed, f.Form); !strings.Contains(want, row) {
+				row := fmt.Sprintf("%s %d %d %d %s;", f.Tenant, f.Count, f.Failed, f.Blocked, f.Form)
+				if !strings.Contains(want, row) {
 					t.Errorf("the token of %s gets %s from %s", name, row, n.name)
 				}
 			}
@@ -59,6 +60,8 @@ func TestQueriesOfTwoFrontends(t *testing.T) {
 		}
 	}
 	const id = "0123456789ab"
+	o.run(5, "does not permit", "tenants", "limit", "b", "rate_limit_bytes=1", "--reason", "a tenant's try",
+		"--token-file", filepath.Join(c.dir, "b"))
 	o.run(2, "no token", "queries")
 	o.run(5, `access to tenant "b"`, "queries", "--tenant", "b", "--token-file", filepath.Join(c.dir, "a"))
 	o.run(5, "admin access", "queries", "cancel", id, "--token-file", filepath.Join(c.dir, "all"))
