@@ -160,3 +160,26 @@ func (w *world) storesKeysOf(n int) bool {
 	}
 	return false
 }
+
+// TestStoppingUnneededOwnersIsNoProblem follows the advice to stop the owners of a partition that no query needs.
+func TestStoppingUnneededOwnersIsNoProblem(t *testing.T) {
+	tried := 0
+	for seed := range *worlds {
+		w := randomWorld(rand.New(rand.NewPCG(seed, 9)))
+		if w.product != "tempod" || w.partitionKey == "" {
+			continue
+		}
+		w.partitions = append(w.partitions, part{state: partition.Inactive, old: true})
+		ring := &w.snapshot().PartitionRings[0]
+		if ring.Unused || ring.WindowFrom() != model.SourceCluster {
+			continue
+		}
+		tried++
+		if p := ring.Partitions[len(ring.Partitions)-1]; p.Verdict != model.OK {
+			t.Fatalf("seed %d: got %s: %s", seed, p.Verdict, p.Problem)
+		}
+	}
+	if tried == 0 {
+		t.Error("no cluster has reported how long its queries need the owners")
+	}
+}
