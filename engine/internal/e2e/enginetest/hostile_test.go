@@ -139,6 +139,7 @@ var commandArgs = map[string]string{
 	"ringctl-traces-compare": "traces compare {status=error}", "ringctl-traces-metrics": "traces metrics {}|rate()",
 	"ringctl-traces-services": "traces services", "ringctl-traces-tags": "traces tags",
 	"ringctl-queries": "queries --recent", "ringctl-queries-cancel": "queries cancel 0123456789ab",
+	"ringctl-queries-block": "queries block", "ringctl-tenants-limit": "tenants limit single-tenant",
 	"ringctl-traces-size": "traces size",
 	"ringctl-traces-diff": "traces diff 1 2", "ringctl-traces-stats": "traces stats 1",
 	"ringctl-traces-pin": "traces pin 1", "ringctl-traces-unpin": "traces unpin 1", "ringctl-traces-pins": "traces pins",
