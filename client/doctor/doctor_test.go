@@ -221,6 +221,7 @@ var cases = map[string]struct {
 	"certificate-expiring": {"ingester-0", reportsRisk(ringapi.RiskCertificate)},
 	"kafka-retention":      {"ingester-0", reportsRisk(ringapi.RiskKafkaRetention)},
 	"kafka-topic":          {"ingester-0", reportsRisk(ringapi.RiskKafkaTopic)},
+	"overrides-refused":    {"ingester-0", reportsRisk(ringapi.RiskOverrides)},
 	"retention-cut-short":  {"ingester-0", reportsRisk(ringapi.RiskRetention)},
 
 	"disk-filling": {"ingester-0", func(c *cluster) { c.reportDisks(ringapi.Disk{Holds: "wal", SizeBytes: 100}) }},

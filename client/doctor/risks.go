@@ -14,6 +14,7 @@ func riskRules() []Rule {
 		{ID: ringapi.RiskCertificate, Severity: model.Warning, Title: "A certificate is expiring", views: risks},
 		{ID: ringapi.RiskKafkaRetention, Severity: model.Warning, Title: "Kafka is about to delete spans", views: risks},
 		{ID: ringapi.RiskKafkaTopic, Severity: model.Warning, Title: "The Kafka topic is unsafe or refused", views: risks},
+		{ID: ringapi.RiskOverrides, Severity: model.Warning, Title: "The overrides file is not in use", views: risks},
 		{ID: ringapi.RiskRetention, Severity: model.Warning, Title: "Traces are deleted long before their retention ends",
 			views: risks},
 		{ID: ringapi.RiskSharedBucket, Severity: model.Warning, Title: "Two installations use one bucket",

@@ -12,6 +12,7 @@ const (
 	RiskCertificate    = "certificate-expiring"
 	RiskKafkaRetention = "kafka-retention"
 	RiskKafkaTopic     = "kafka-topic"
+	RiskOverrides      = "overrides-refused"
 	RiskRetention      = "retention-cut-short"
 	RiskSharedBucket   = "bucket-shared"
 )

@@ -67,6 +67,7 @@ func (e *Engine) openRisks() *risks.Watcher {
 	c := risks.Config{
 		Certificates: e.ports.CertificateExpiries, Poll: e.cfg.Storage.Trace.Poll,
 		Cycle: e.cfg.Worker.Compaction.Every, MaxBackupAge: e.cfg.Worker.MaxBackupAge,
+		RefusedOverrides: e.limits.RefusedFile,
 	}
 	if e.spans != nil {
 		c.OfKafka = e.spans.Risks

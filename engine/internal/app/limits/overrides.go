@@ -36,6 +36,8 @@ type Overrides struct {
 	current atomic.Pointer[tenant.Overrides] // with the settings of tenants
 	placing atomic.Pointer[placing]
 
+	isRefused atomic.Bool // the last reading of the file has failed
+
 	distributor *config.DistributorConfig // nil if this process has none; set before Run
 
 	mu        sync.Mutex // guards what current is made of
@@ -66,6 +68,14 @@ func Open(process *config.Config, log *slog.Logger, reg prometheus.Registerer) (
 
 // For returns the limits of a tenant.
 func (o *Overrides) For(tenantID string) tenant.Limits { return o.current.Load().For(tenantID) }
+
+// RefusedFile returns the path of the overrides file while its content is not in force; otherwise "".
+func (o *Overrides) RefusedFile() string {
+	if o.isRefused.Load() {
+		return o.cfg.File
+	}
+	return ""
+}
 
 func (o *Overrides) load() error {
 	f, err := os.Open(o.cfg.File)
@@ -215,7 +225,9 @@ func (o *Overrides) Run(ctx context.Context) error {
 			return nil
 		case <-tick.C:
 		}
-		if err := o.load(); err != nil {
+		err := o.load()
+		o.isRefused.Store(err != nil)
+		if err != nil {
 			o.good.Set(0)
 			o.log.Error("overrides file has mistakes, the last valid version remains in use", "file", o.cfg.File, "err", err)
 			continue

@@ -29,6 +29,8 @@ type Config struct {
 	ListingFails func() bool
 	Poll         time.Duration // blocklist_poll
 
+	// RefusedOverrides returns the path of an overrides file with mistakes, or "". It may be nil.
+	RefusedOverrides func() string
 	// OfKafka returns the risks of the topic. It is nil without the Kafka write path.
 	OfKafka func() []ringapi.Risk
 
@@ -127,6 +129,12 @@ func (w *Watcher) Current(now time.Time) (all []ringapi.Risk) {
 				"max_stored_bytes (tenant %s)", humanize.List(ids, 3))
 		}
 	}
+	if w.cfg.RefusedOverrides != nil { // the mistake may name a tenant, so only the log has it
+		if path := w.cfg.RefusedOverrides(); path != "" {
+			add(ringapi.RiskOverrides, "the overrides file %s is refused, so its last valid version stays in force; "+
+				"the log names the mistake", path)
+		}
+	}
 	if w.cfg.OfKafka != nil {
 		all = append(all, w.cfg.OfKafka()...)
 	}
@@ -160,7 +168,7 @@ func (w *Watcher) export(p *lifecycle.Process) {
 		}
 		values := map[string]float64{
 			ringapi.RiskBackup: 0, ringapi.RiskCertificate: 0, ringapi.RiskRetention: 0, ringapi.RiskSharedBucket: 0,
-			ringapi.RiskKafkaRetention: 0, ringapi.RiskKafkaTopic: 0,
+			ringapi.RiskKafkaRetention: 0, ringapi.RiskKafkaTopic: 0, ringapi.RiskOverrides: 0,
 		}
 		for _, work := range ringapi.AllWork() {
 			values[work.Finding()] = 0
