@@ -35,14 +35,15 @@ type Finder struct {
 }
 
 // CheckURL checks the URL of a store of leases: etcd://HOST:PORT or consul://HOST:PORT, with "+https" after the
-// scheme for TLS, and a path to separate clusters. "" is valid.
+// scheme for TLS or "+http" for credentials in plain text, and a path to separate clusters. "" is valid.
 func CheckURL(store string) error {
 	if store == "" {
 		return nil
 	}
+	schemes := []string{"etcd", "etcd+http", "etcd+https", "consul", "consul+http", "consul+https"}
 	u, err := url.Parse(store)
-	if err != nil || u.Port() == "" || u.User != nil || u.RawQuery != "" ||
-		!slices.Contains([]string{"etcd", "consul"}, strings.TrimSuffix(u.Scheme, "+https")) {
+	isAddress := err == nil && u.Port() != "" && u.User == nil && u.RawQuery == ""
+	if !isAddress || !slices.Contains(schemes, u.Scheme) {
 		return errors.New("invalid lease store: use etcd://HOST:PORT or consul://HOST:PORT, without credentials")
 	}
 	return nil
@@ -52,9 +53,9 @@ func CheckURL(store string) error {
 func (f *Finder) storeOf(nodes []model.Node, probes *model.Probes) Store {
 	if f.URL != "" {
 		u, _ := url.Parse(f.URL)
-		kind, secure := strings.CutSuffix(u.Scheme, "+https")
-		return f.inServer(transport.KVServer{Kind: kind, Addrs: []string{u.Host}, Secure: secure, TLS: f.Net.TLS},
-			u.Path)
+		kind, protocol, _ := strings.Cut(u.Scheme, "+")
+		return f.inServer(transport.KVServer{Kind: kind, Addrs: []string{u.Host}, TLS: f.Net.TLS,
+			Secure: protocol == "https", AllowPlainText: protocol == "http"}, u.Path)
 	}
 	if f.Rings != nil {
 		return f.inServer(*f.Rings, "")

@@ -6,6 +6,7 @@ import (
 	"net"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/ringctl/ringctl/client/model"
 )
@@ -59,7 +60,8 @@ func (pr *Prober) serverURL(i *model.Instance) string {
 		return ""
 	}
 	scheme := "http://"
-	if pr.Net.TLS != nil && pr.Server == nil {
+	usesTLS := func(p *model.Process) bool { return strings.HasPrefix(p.URL, "https:") }
+	if (pr.Net.TLS != nil && pr.Server == nil) || slices.ContainsFunc(pr.Last().Processes, usesTLS) {
 		scheme = "https://"
 	}
 	return scheme + net.JoinHostPort(host, i.HTTPPort(strconv.Itoa(cmp.Or(pr.HTTPPort, DefaultHTTPPort))))

@@ -127,6 +127,9 @@ func readKafkaConfig(file string, cfg *spanlog.Config) error {
 			yamltree.Remove(keys, key)
 		}
 	}
+	if choice := yamltree.Get(keys, "tls_enabled"); choice != nil {
+		cfg.AllowPlainText = choice.ShortTag() != "!!null"
+	}
 	if err := cmp.Or(yamltree.Decode(keys, cfg), cfg.Validate()); err != nil {
 		return fmt.Errorf("%s: %w", file, err)
 	}

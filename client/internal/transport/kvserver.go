@@ -12,6 +12,7 @@ import (
 	"github.com/ringctl/ringctl/internal/cluster/kv"
 	"github.com/ringctl/ringctl/internal/cluster/kv/consulkv"
 	"github.com/ringctl/ringctl/internal/cluster/kv/etcdkv"
+	"github.com/ringctl/ringctl/internal/support/loopback"
 	"github.com/ringctl/ringctl/internal/support/security"
 	"github.com/ringctl/ringctl/internal/support/textfile"
 )
@@ -22,6 +23,8 @@ type KVServer struct {
 	Addrs  []string // host:port
 	Secure bool
 	TLS    security.Outgoing // used if Secure; nil is the default
+	// AllowPlainText says that the user has asked for HTTP, so that credentials may travel without TLS.
+	AllowPlainText bool
 	// Anonymous withholds the credentials from a server that the user has not named.
 	Anonymous bool
 }
@@ -34,6 +37,7 @@ func NewKVServer(kind string, addrs []string, conf security.Outgoing) KVServer {
 		addr, secure := strings.CutPrefix(addr, "https://")
 		s.Addrs = append(s.Addrs, strings.TrimSuffix(addr, "/"))
 		s.Secure = s.Secure || secure || (conf != nil && !plain)
+		s.AllowPlainText = s.AllowPlainText || plain
 	}
 	return s
 }
@@ -56,6 +60,17 @@ func (s KVServer) urls() []string {
 		}
 	}
 	return urls
+}
+
+// checkPlainText returns an error if a credential would travel in plain text, although the user has not asked for that.
+func (s KVServer) checkPlainText(credential string) error {
+	remote := loopback.FirstRemote(s.Addrs...)
+	isProtected := s.Secure || remote == ""
+	if credential == "" || s.Anonymous || s.AllowPlainText || isProtected {
+		return nil
+	}
+	return fmt.Errorf("the credential in the environment would travel to %s in plain text; begin the address with "+
+		"https://, or with http:// to accept that (in --lease-store: %s+https:// or %[2]s+http://)", remote, s.Kind)
 }
 
 // session is a connection to a server.
@@ -110,6 +125,9 @@ func (s KVServer) openConsul(timeout time.Duration) (session, error) {
 		}
 		cfg.ACLToken = strings.TrimSpace(string(token))
 	}
+	if err := s.checkPlainText(cfg.ACLToken); err != nil {
+		return nil, err
+	}
 	return consulkv.Open(cfg, slog.New(slog.DiscardHandler))
 }
 
@@ -123,5 +141,8 @@ func (s KVServer) openEtcd(timeout time.Duration) (session, error) {
 	}
 	cfg.Username, cfg.Password, _ = strings.Cut(s.getenv("ETCDCTL_USER"), ":")
 	cfg.Password = cmp.Or(s.getenv("ETCDCTL_PASSWORD"), cfg.Password)
+	if err := s.checkPlainText(cfg.Password); err != nil {
+		return nil, err
+	}
 	return etcdkv.Open(cfg, slog.New(slog.DiscardHandler))
 }

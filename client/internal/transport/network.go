@@ -52,8 +52,12 @@ type Network struct {
 // read a snapshot with one client, and the metrics of its processes with another.
 var passes sync.Map
 
-// passKey identifies an HTTP port. Clusters behind different tunnels may use the same addresses.
-type passKey struct{ label, hostPort string }
+// passKey identifies an HTTP port. Clusters behind different tunnels may use the same addresses. A search tries a port
+// with and without TLS, and a port with TLS must not be sent its pass in plain text.
+type passKey struct {
+	label, hostPort string
+	hasTLS          bool
+}
 
 // NewHTTPClient returns a client that connects through a tunnel or, if that is nil, as the environment says.
 func NewHTTPClient(conf security.Outgoing, timeout time.Duration,
@@ -99,7 +103,7 @@ func (n *Network) callNode(
 		return nil, Printable(err)
 	}
 	if report.Pass != "" && httpPort != 0 {
-		passes.Store(passKey{n.Label, net.JoinHostPort(Host(addr), strconv.Itoa(httpPort))}, report.Pass)
+		passes.Store(passKey{n.Label, net.JoinHostPort(Host(addr), strconv.Itoa(httpPort)), report.HTTPS}, report.Pass)
 	}
 	report.Pass = ""
 	return &report, nil
@@ -112,7 +116,7 @@ func (n *Network) Do(ctx context.Context, method, url string, header http.Header
 		return nil, err
 	}
 	maps.Copy(req.Header, header)
-	if pass, ok := passes.Load(passKey{n.Label, req.URL.Host}); ok {
+	if pass, ok := passes.Load(passKey{n.Label, req.URL.Host, req.URL.Scheme == "https"}); ok {
 		req.Header.Set(ringapi.PassHeader, pass.(string))
 	}
 	n.addLogin(req)

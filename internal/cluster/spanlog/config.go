@@ -53,6 +53,9 @@ type Config struct {
 	// AWS finds credentials and signs tokens for MSK. If it is nil, only AWS_MSK_IAM with configured keys works.
 	AWS AWS `yaml:"-"`
 
+	// AllowPlainText lets a credential travel to other machines without TLS. A file sets it with tls_enabled: false.
+	AllowPlainText bool `yaml:"-"`
+
 	TLSEnabled      bool   `yaml:"tls_enabled"`
 	TLSCAPath       string `yaml:"tls_ca_path"`
 	TLSCertPath     string `yaml:"tls_cert_path"`
@@ -76,6 +79,9 @@ type Config struct {
 	ForeignTopic string `yaml:"foreign_topic"`
 	// AbandonTopic names a topic that this cluster has used before. Its spans that are in no block are marked as lost.
 	AbandonTopic string `yaml:"abandon_topic"`
+	// ReplicatedByStorage says that the brokers keep records safe without replicas, as in object storage. A topic with
+	// one replica is then no risk.
+	ReplicatedByStorage bool `yaml:"replicated_by_storage"`
 
 	// SectionDuration is the time range of a block, the same in all processes of a cluster.
 	SectionDuration time.Duration `yaml:"section_duration"`
@@ -151,6 +157,10 @@ func (c *Config) Validate() error {
 	if _, err := c.auth(); err != nil {
 		errs = append(errs, err)
 	}
+	if err := c.CheckPlainText(); err != nil {
+		errs = append(errs, fmt.Errorf("ingest.kafka: %w; set tls_enabled: true, or write tls_enabled: false "+
+			"to accept that", err))
+	}
 	return errors.Join(errs...)
 }
 
@@ -166,6 +176,9 @@ func (c *Config) ClientOptions() ([]kgo.Opt, error) {
 	}
 	options := []kgo.Opt{kgo.SeedBrokers(c.brokers()...), kgo.ClientID(c.ClientID), kgo.Rack(c.ClientRack), kgo.DialTimeout(c.DialTimeout),
 		kgo.MetadataMaxAge(10 * time.Second), kgo.MetadataMinAge(250 * time.Millisecond)}
+	if c.needsLoopback(auth) {
+		auth = loopbackLogin{auth}
+	}
 	if auth != nil {
 		options = append(options, kgo.SASL(auth))
 	}
@@ -193,7 +206,7 @@ func (c *Config) brokers() []string {
 func (c *Config) codec() (kgo.CompressionCodec, error) {
 	codecs := map[string]kgo.CompressionCodec{"": kgo.SnappyCompression(), "none": kgo.NoCompression(), "gzip": kgo.GzipCompression(),
 		"snappy": kgo.SnappyCompression(), "lz4": kgo.Lz4Compression(), "zstd": kgo.ZstdCompression()}
-	codec, ok := codecs[c.Compression]
+	codec, ok := codecs[strings.ToLower(c.Compression)]
 	if !ok {
 		return codec, fmt.Errorf("ingest.kafka.compression: %q is not one of none, gzip, snappy, lz4, zstd", c.Compression)
 	}

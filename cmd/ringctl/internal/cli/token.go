@@ -1,9 +1,15 @@
 package cli
 
 import (
+	"cmp"
+	"net/url"
+	"slices"
 	"strings"
 	"unicode"
 
+	"github.com/ringctl/ringctl/client"
+	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/support/loopback"
 	"github.com/ringctl/ringctl/internal/support/textfile"
 )
 
@@ -21,4 +27,53 @@ func ReadToken(path string) (string, error) {
 		return "", UsageError("read the token: %s must contain one line", path)
 	}
 	return token, nil
+}
+
+// CheckTokenURLs returns an error if a token would travel to one of the URLs in plain text, although the user has not
+// asked for that. The URLs come from the cluster or from --http, and flag is the one that names a server instead.
+func (c *Connection) CheckTokenURLs(cfg client.Config, token string, urls []string, flag string) error {
+	if token == "" || cfg.Platform != nil { // a platform's tunnel is encrypted
+		return nil
+	}
+	exposed := tokenRoute{
+		written:         slices.Concat(c.HTTP, c.seeds, c.Context.HTTP, c.Context.Seeds),
+		named:           cfg.HTTP,
+		hasCertificates: cfg.TLS != nil && cmp.Or(c.TLS, c.Context.TLS).SecretFile == "",
+	}.firstExposed(urls)
+	if exposed == "" {
+		return nil
+	}
+	return model.Fail(model.CodeRefused, "", "name an https:// URL with "+flag+", or an http:// URL to accept that",
+		"the token would travel to %s in plain text", exposed)
+}
+
+// tokenRoute describes what the user has said about the way to the processes.
+type tokenRoute struct {
+	written         []string // the addresses as the user wrote them
+	named           []string // the URLs of --http, with http:// where the user wrote no scheme
+	hasCertificates bool
+}
+
+// firstExposed returns a URL that must not get the token; "" if there is none.
+//
+// ringctl tries the ports that it finds with and without TLS. So a plain URL may come from a failed handshake, or from
+// a host that only pretends to be a process. It gets the token only in a cluster with no sign of TLS, whose operator
+// has chosen a trusted network or a cluster secret, or if the user has written http://.
+func (r tokenRoute) firstExposed(urls []string) string {
+	isSecure := func(base string) bool { return strings.HasPrefix(base, "https:") }
+	isNotAccepted := func(base string) bool { return isSecure(base) || !slices.Contains(r.written, base) }
+	expectsTLS := r.hasCertificates || slices.ContainsFunc(urls, isSecure)
+	if len(r.named) > 0 {
+		expectsTLS = slices.ContainsFunc(r.named, isNotAccepted)
+	}
+	for _, base := range urls {
+		u, err := url.Parse(base)
+		if err != nil || isSecure(base) || loopback.Is(u.Host) {
+			continue
+		}
+		if expectsTLS && !slices.Contains(r.written, base) {
+			return u.Host
+		}
+	}
+	return ""
 }

@@ -108,6 +108,9 @@ func (o *lookupOptions) findTrace(ctx context.Context, id string) error {
 	if err != nil {
 		return err
 	}
+	if err := o.Cluster.CheckTokenURLs(cl.Config(), token, urls, "--http"); err != nil {
+		return err
+	}
 	copies, err := cl.FindTrace(ctx, o.tenant, id, token, urls)
 	var some *client.UnreachableError
 	if errors.As(err, &some) {

@@ -116,6 +116,9 @@ func (o *Options) dial(ctx context.Context, t settings.Traces, named, flag, what
 	if len(cfg.URLs) == 0 && flag == "--api" { // perhaps a gateway, which has no ring pages
 		cfg.URLs = cl.Config().HTTP
 	}
+	if err := o.Cluster.CheckTokenURLs(cluster, cfg.Token, cfg.URLs, flag); err != nil {
+		return nil, err
+	}
 	if len(cfg.URLs) > 0 {
 		return traceclient.New(cfg), nil
 	}

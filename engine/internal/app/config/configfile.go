@@ -84,6 +84,7 @@ func Parse(cfg *Config, text []byte) error {
 	cfg.warnings = append(cfg.warnings, warnings...)
 	enableEmptyReceivers(root)
 	problems = append(problems, yamltree.Decode(root, cfg))
+	notePlainText(cfg, root)
 	if kafka := cfg.Distributor.Receivers.Kafka; kafka != nil {
 		kafka.SetDefaults()
 	}

@@ -13,6 +13,9 @@ type EtcdConfig struct {
 	Username  string   `yaml:"username"`
 	Password  Secret   `yaml:"password"`
 
+	// AllowPlainText lets the password travel to other machines without TLS. A file sets it with tls_enabled: false.
+	AllowPlainText bool `yaml:"-"`
+
 	TLSEnabled   bool   `yaml:"tls_enabled"`              // use TLS with the following keys instead of the tls block
 	CertPath     string `yaml:"tls_cert_path"`            // file with the client certificate
 	KeyPath      string `yaml:"tls_key_path"`             // file with its key

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"net"
 	"slices"
 	"strings"
 
+	"github.com/ringctl/ringctl/internal/support/loopback"
 	"github.com/ringctl/ringctl/internal/support/security"
 )
 
@@ -30,11 +30,11 @@ func CheckNodeAccess(c *Config) error {
 		return nil
 	}
 	var open []string
-	if !isLoopback(cmp.Or(c.Server.GRPCAddress, c.ListenHost())) && !authenticates(c.Server.GRPCTLS.Over(c.TLS)) {
+	if !loopback.Is(cmp.Or(c.Server.GRPCAddress, c.ListenHost())) && !authenticates(c.Server.GRPCTLS.Over(c.TLS)) {
 		open = append(open, "gRPC")
 	}
 	m := &c.Memberlist
-	isLocal := !c.Clustered() || (len(m.BindAddr) > 0 && isLoopback(m.BindAddr[0]))
+	isLocal := !c.Clustered() || (len(m.BindAddr) > 0 && loopback.Is(m.BindAddr[0]))
 	if Gossips(c) && !isLocal && !m.TLSEnabled && !authenticates(c.TLS) {
 		open = append(open, "gossip")
 	}
@@ -49,8 +49,4 @@ func CheckNodeAccess(c *Config) error {
 // authenticates reports whether a port requires a credential from nodes, or will when tls.mode is removed.
 func authenticates(c security.Config) bool {
 	return c.SecretPath != "" || (c.CertPath != "" && c.CAPath != "" && !c.Anonymous)
-}
-
-func isLoopback(host string) bool {
-	return host == "localhost" || net.ParseIP(strings.Trim(host, "[]")).IsLoopback()
 }

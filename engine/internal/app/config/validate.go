@@ -159,6 +159,7 @@ func (p *problems) rings(c *Config) {
 	for i := range RingTable {
 		s := &RingTable[i]
 		p.kvStore(s.Config+".kvstore", s.KVStore(c))
+		p.storeLogins(c, s.Config+".kvstore", s.KVStore(c))
 		if s.Instances == nil {
 			continue
 		}

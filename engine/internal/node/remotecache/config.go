@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/ringctl/ringctl/internal/support/loopback"
 	"github.com/ringctl/ringctl/internal/support/secret"
 	"github.com/ringctl/ringctl/internal/support/security"
 )
@@ -87,7 +88,9 @@ type RedisConfig struct {
 	ClientConfig `yaml:",inline"`
 	Endpoint     string `yaml:"endpoint"`    // host:port, or several with commas for a cluster or sentinels
 	MasterName   string `yaml:"master_name"` // name of the master that the sentinels know
-	// SingleNode is false if one endpoint leads to a cluster; unset: true for one endpoint.
+	// AllowPlainText lets a password travel to other machines without TLS. A file sets it with tls_enabled: false.
+	AllowPlainText bool `yaml:"-"`
+	// SingleNode is false if one endpoint leads to a cluster; unset: as the server says.
 	SingleNode       *bool         `yaml:"single_node,omitempty"`
 	DB               int           `yaml:"db"`                 // number of the database
 	Username         string        `yaml:"username"`           // user of Redis
@@ -142,7 +145,22 @@ func (c *CacheConfig) problems(taken map[string]bool) (out []string) {
 	check(client.MaxItemSize == 0 || client.MaxItemSize >= minItem, "max_item_size must be at least %d", minItem)
 	err := client.security().Validate()
 	check(err == nil, "tls: %v", err)
+	if c.Redis != nil {
+		err := c.Redis.checkPlainText(splitList(c.Redis.Endpoint)...)
+		check(err == nil, "redis: %v", err)
+	}
 	return out
+}
+
+// checkPlainText returns an error if a password would travel to one of the servers in plain text by accident.
+func (c *RedisConfig) checkPlainText(servers ...string) error {
+	hasPassword := c.Password != "" || c.SentinelPassword != ""
+	remote := loopback.FirstRemote(servers...)
+	if !hasPassword || c.TLS || c.AllowPlainText || remote == "" {
+		return nil
+	}
+	return fmt.Errorf("the password would travel to %s in plain text; set tls_enabled: true, "+
+		"or write tls_enabled: false to accept that", remote)
 }
 
 func (c *CacheConfig) client() *ClientConfig {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"net"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/redis/go-redis/v9"
@@ -15,7 +16,11 @@ import (
 )
 
 type redisServer struct {
-	redis.UniversalClient
+	configured redis.UniversalClient
+	// cluster takes over when a server that was taken for a single one turns out to be part of a cluster. It is nil if
+	// the configuration leaves no doubt.
+	cluster      redis.UniversalClient
+	isCluster    atomic.Bool
 	timeout, ttl time.Duration
 }
 
@@ -31,9 +36,15 @@ func newRedis(cfg *RedisConfig, secure security.Outgoing) (server, error) {
 		return nil, errors.New("redis.single_node needs a single endpoint")
 	}
 	silenceRedis()
-	client := redis.NewUniversalClient(&redis.UniversalOptions{
+	dial := secure.Dialer(&net.Dialer{Timeout: 5 * time.Second})
+	options := redis.UniversalOptions{
 		Addrs: addrs, MasterName: cfg.MasterName, DB: cfg.DB,
-		Dialer:        secure.Dialer(&net.Dialer{Timeout: 5 * time.Second}),
+		Dialer: func(ctx context.Context, network, addr string) (net.Conn, error) {
+			if err := cfg.checkPlainText(addr); err != nil { // sentinels and clusters name further servers
+				return nil, err
+			}
+			return dial(ctx, network, addr)
+		},
 		IsClusterMode: cfg.SingleNode != nil && !*cfg.SingleNode,
 		Username:      cfg.Username, Password: string(cfg.Password),
 		SentinelUsername: cfg.SentinelUsername, SentinelPassword: string(cfg.SentinelPassword),
@@ -43,22 +54,50 @@ func newRedis(cfg *RedisConfig, secure security.Outgoing) (server, error) {
 		MaxRedirects:    cfg.MaxRedirects, ReadOnly: cfg.ReadOnly,
 		RouteByLatency: cfg.RouteByLatency, RouteRandomly: cfg.RouteRandomly,
 		ContextTimeoutEnabled: true, MaxRetries: -1, DialerRetries: 1, // the bucket is the second attempt
-	})
-	return redisServer{client, cmp.Or(cfg.Timeout, 500*time.Millisecond), cmp.Or(cfg.TTL, cfg.Expiration, defaultTTL)}, nil
+	}
+	r := &redisServer{configured: redis.NewUniversalClient(&options),
+		timeout: cmp.Or(cfg.Timeout, 500*time.Millisecond), ttl: cmp.Or(cfg.TTL, cfg.Expiration, defaultTTL)}
+	if len(addrs) == 1 && cfg.SingleNode == nil && cfg.MasterName == "" {
+		r.cluster = redis.NewClusterClient(options.Cluster())
+	}
+	return r, nil
 }
 
-func (r redisServer) get(ctx context.Context, key string) ([]byte, error) {
+// do runs a command. Only a node of a cluster responds with MOVED, for a key that another node has.
+func (r *redisServer) do(ctx context.Context, command func(context.Context, redis.UniversalClient) error) error {
 	ctx, cancel := context.WithTimeout(ctx, r.timeout)
 	defer cancel()
-	item, err := r.Get(ctx, key).Bytes()
+	if !r.isCluster.Load() {
+		err := command(ctx, r.configured)
+		if r.cluster == nil || !redis.HasErrorPrefix(err, "MOVED ") {
+			return err
+		}
+		r.isCluster.Store(true)
+	}
+	return command(ctx, r.cluster)
+}
+
+func (r *redisServer) get(ctx context.Context, key string) (item []byte, err error) {
+	err = r.do(ctx, func(ctx context.Context, client redis.UniversalClient) error {
+		item, err = client.Get(ctx, key).Bytes()
+		return err
+	})
 	if errors.Is(err, redis.Nil) {
 		return nil, errMiss
 	}
 	return item, err
 }
 
-func (r redisServer) set(ctx context.Context, key string, item []byte) error {
-	ctx, cancel := context.WithTimeout(ctx, r.timeout)
-	defer cancel()
-	return r.Set(ctx, key, item, r.ttl).Err()
+func (r *redisServer) set(ctx context.Context, key string, item []byte) error {
+	return r.do(ctx, func(ctx context.Context, client redis.UniversalClient) error {
+		return client.Set(ctx, key, item, r.ttl).Err()
+	})
+}
+
+// Close closes all connections.
+func (r *redisServer) Close() error {
+	if r.cluster == nil {
+		return r.configured.Close()
+	}
+	return errors.Join(r.configured.Close(), r.cluster.Close())
 }

@@ -97,11 +97,16 @@ func (c *KafkaConfig) Validate() error {
 	if balancers[c.Balancer] == nil {
 		errs = append(errs, fmt.Errorf("kafka.group_rebalance_strategy: %q is not one of cooperative-sticky, sticky, range, roundrobin", c.Balancer))
 	}
+	if err := c.connection().CheckPlainText(); err != nil {
+		errs = append(errs, fmt.Errorf("kafka.auth: %w; add the block tls, with insecure: true to accept that", err))
+	}
 	_, err := c.client()
 	return errors.Join(append(errs, err)...)
 }
 
-func (c *KafkaConfig) client() ([]kgo.Opt, error) {
+func (c *KafkaConfig) client() ([]kgo.Opt, error) { return c.connection().ClientOptions() }
+
+func (c *KafkaConfig) connection() *spanlog.Config {
 	sasl := c.Auth.SASL
 	conn := spanlog.Config{Address: strings.Join(c.Brokers, ","), ClientID: c.ClientID, DialTimeout: 10 * time.Second,
 		SASLMechanism: sasl.Mechanism, SASLUsername: sasl.Username, SASLPassword: sasl.Password, AWS: awsauth.NewMSK(c.AWSRegion),
@@ -109,7 +114,8 @@ func (c *KafkaConfig) client() ([]kgo.Opt, error) {
 	if t := c.TLS; t != nil && !t.Insecure {
 		conn.TLSEnabled, conn.TLSCAPath, conn.TLSCertPath, conn.TLSKeyPath, conn.TLSServerName = true, t.CAFile, t.CertFile, t.KeyFile, t.ServerName
 	}
-	return conn.ClientOptions()
+	conn.AllowPlainText = c.TLS != nil && c.TLS.Insecure
+	return &conn
 }
 
 var balancers = map[string]func() kgo.GroupBalancer{"": kgo.CooperativeStickyBalancer, "cooperative-sticky": kgo.CooperativeStickyBalancer,
