@@ -2,7 +2,6 @@ package spanlog
 
 import (
 	"context"
-	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -19,10 +18,18 @@ var ErrRefused = errors.New("the topic is refused")
 // admission is the last decision on whether this process may use the topic. It never changes.
 type admission struct {
 	ledger    *ledger
+	brokerID  kadm.TopicID // zero as long as the brokers have named none
+	doubt     error        // why the bucket has not confirmed that the ledger belongs to the topic; nil if it has
 	refusal   error
 	starts    map[int32]int64 // where the partitions began when this process first saw the topic
 	decidedAt time.Time
 	claimedAt time.Time
+}
+
+// isAbout reports whether the admission, which may be nil, is about a topic. While brokers are upgraded, only some of
+// them name its ID, so a missing ID is no sign of another topic.
+func (a *admission) isAbout(topic kadm.TopicDetail) bool {
+	return a != nil && (topic.ID == a.brokerID || !hasID(topic))
 }
 
 // admissionLasts is the time after which a process that does not watch the topic decides again.
@@ -36,14 +43,6 @@ type claim struct {
 }
 
 func (c *Client) ownerGroup() string { return defaultGroupPrefix(c.cfg.Topic) + "owner" }
-
-// idOf returns the ID of a topic as text. Brokers before Kafka 2.8 have no IDs, so the name stands in.
-func idOf(topic kadm.TopicDetail) string {
-	if topic.ID == (kadm.TopicID{}) {
-		return "name-" + topic.Topic
-	}
-	return hex.EncodeToString(topic.ID[:])
-}
 
 // describeTopic returns the topic, or an error if the brokers do not have it.
 func (c *Client) describeTopic(ctx context.Context) (kadm.TopicDetail, error) {
@@ -68,7 +67,7 @@ func (c *Client) currentLedger(ctx context.Context) (*ledger, kadm.TopicDetail, 
 		return nil, topic, err
 	}
 	a := c.admitted.Load()
-	if a == nil || a.ledger.topicID != idOf(topic) || time.Since(a.decidedAt) > admissionLasts {
+	if !a.isAbout(topic) || time.Since(a.decidedAt) > admissionLasts {
 		if a, err = c.admit(ctx, false); err != nil {
 			return nil, topic, err
 		}
@@ -101,20 +100,14 @@ func (c *Client) admit(ctx context.Context, again bool) (*admission, error) {
 		return nil, err
 	}
 	last := c.admitted.Load()
-	isSame := last != nil && last.ledger.topicID == idOf(topic)
-	if isSame && !again && time.Since(last.decidedAt) <= admissionLasts {
+	if last.isAbout(topic) && !again && time.Since(last.decidedAt) <= admissionLasts {
 		return last, nil
 	}
-	if err := c.adopt(ctx, topic); err != nil {
+	a, err := c.nextAdmission(ctx, last, topic)
+	if err != nil {
 		return nil, err
 	}
-	a := &admission{ledger: &ledger{topicID: idOf(topic), parts: map[int32]*ledgerEntry{}}}
-	if isSame {
-		*a = *last
-	} else {
-		a.starts, err = c.beginnings(ctx)
-	}
-	if err != nil {
+	if err := c.adopt(ctx, topic, a.ledger.topicID); err != nil {
 		return nil, err
 	}
 	a.decidedAt = time.Now()
@@ -124,6 +117,30 @@ func (c *Client) admit(ctx context.Context, again bool) (*admission, error) {
 	}
 	c.admitted.Store(a)
 	return a, nil
+}
+
+// nextAdmission returns an admission to be decided. It continues the last one, unless the topic is another.
+func (c *Client) nextAdmission(ctx context.Context, last *admission, topic kadm.TopicDetail) (*admission, error) {
+	if last.isAbout(topic) && last.doubt == nil {
+		return new(*last), nil
+	}
+	id, doubt := c.identify(ctx, topic)
+	if doubt != nil {
+		id = c.presumeID(ctx, last, topic)
+	}
+	var a admission
+	var err error
+	if last != nil && last.ledger.topicID == id {
+		a = *last
+	} else {
+		a.ledger = &ledger{topicID: id, parts: map[int32]*ledgerEntry{}}
+		a.starts, err = c.beginnings(ctx)
+	}
+	if hasID(topic) {
+		a.brokerID = topic.ID
+	}
+	a.doubt = doubt
+	return &a, err
 }
 
 func (c *Client) beginnings(ctx context.Context) (map[int32]int64, error) {
@@ -145,7 +162,11 @@ func (c *Client) decide(ctx context.Context, a *admission) error {
 	}
 	var owner claim
 	isClaimed := json.Unmarshal([]byte(claims[0].metadata), &owner) == nil && owner.Cluster != ""
-	began, ids, bucketErr := c.readIdentity(ctx, a.ledger, owner.Cluster)
+	began, ids := a.ledger.identity()
+	bucketErr := a.doubt // nothing may be noted under an ID that is only presumed
+	if bucketErr == nil {
+		began, ids, bucketErr = c.readIdentity(ctx, a.ledger, owner.Cluster)
+	}
 	if bucketErr != nil {
 		c.log.Debug("cannot read from the bucket whose topic this is", "err", bucketErr)
 	}
@@ -191,14 +212,32 @@ func (c *Client) decide(ctx context.Context, a *admission) error {
 	} else if err != nil {
 		c.log.Warn("cannot note in the bucket that this cluster uses the Kafka topic, retrying", "err", err)
 	}
-	if (!isOwn && c.cfg.ForeignTopic == foreignShare) || (isOwn && time.Since(a.claimedAt) < keepPeriod) {
+	if !isOwn && c.cfg.ForeignTopic == foreignShare {
+		return nil
+	}
+	isDue := !isOwn || time.Since(a.claimedAt) >= keepPeriod
+	err = c.renewClaim(ctx, claim{ids[0], c.in.Label}, claims[0].offset, isDue)
+	if !isDue { // the next admission moves the offset
 		return nil
 	}
 	a.claimedAt = time.Now()
-	if err := c.commit(ctx, c.ownerGroup(), 0, 0, claim{ids[0], c.in.Label}); err != nil && !IsDenied(err) {
-		return err // a distributor may lack the permission, and leaves the claim to the readers
+	if IsDenied(err) { // a distributor may lack the permission, and leaves the claim to the readers
+		return nil
 	}
-	return nil
+	return err
+}
+
+// renewClaim commits a claim if that is due, or if partition 0 has grown beyond the claim's offset. Tools that watch
+// Kafka take the group for a consumer, so an offset that stood still would show as a lag that grows for ever.
+func (c *Client) renewClaim(ctx context.Context, owner claim, offset int64, isDue bool) error {
+	end, err := c.End(ctx, 0)
+	if err != nil { // a partition without a leader must not delay the claim
+		end = offset
+	}
+	if end == offset && !isDue {
+		return nil
+	}
+	return c.commit(ctx, c.ownerGroup(), 0, end, owner)
 }
 
 // readIdentity returns the origin of the topic and the IDs of the installation. It reads what the ledger lacks. The

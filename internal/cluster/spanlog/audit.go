@@ -1,6 +1,7 @@
 package spanlog
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -124,6 +125,11 @@ func (c *Client) tellBucket(ctx context.Context, l *ledger, use topicUse) error 
 	a := &c.audit
 	if (use == a.synced || use == useUnknown) && time.Since(a.syncedAt) < syncPeriod {
 		return nil
+	}
+	if c.admitted.Load().doubt != nil { // under a wrong ID, the topic would count as another one, and as lost
+		if next, err := c.admit(ctx, true); err != nil || next.ledger != l || next.doubt != nil {
+			return cmp.Or(err, errNoBucket)
+		}
 	}
 	ctx, cancel := context.WithTimeout(ctx, bucketTimeout)
 	defer cancel()

@@ -131,7 +131,7 @@ func (c *Client) CheckLeaders(ctx context.Context, partitions []int32) error {
 	if err := c.checkWritable(ctx); err != nil {
 		return err
 	}
-	least := c.topic.Load().settings.number("min.insync.replicas")
+	least := c.topic.Load().settings.number(minInSync)
 	cluster, err := c.admin.Metadata(ctx, c.cfg.Topic)
 	topic := cluster.Topics[c.cfg.Topic]
 	if err = cmp.Or(err, topic.Err); err != nil {
@@ -157,7 +157,7 @@ func (c *Client) Grow(ctx context.Context, partition int32) error {
 	}
 	added, err := c.admin.UpdatePartitions(ctx, int(partition)+1, c.cfg.Topic)
 	if err == nil {
-		err = added.Error()
+		err = withMessage(added.Error(), added[c.cfg.Topic].ErrMessage)
 	}
 	if err != nil && !errors.Is(err, kerr.InvalidPartitions) { // another process was faster
 		return fmt.Errorf("kafka: add partition %d to topic %s: %w", partition, c.cfg.Topic, err)
@@ -191,10 +191,19 @@ func (c *Client) End(ctx context.Context, partition int32) (int64, error) {
 	return 0, fmt.Errorf("kafka: partition %d: %w", partition, err)
 }
 
-// TopicID returns the ID of the topic that the brokers have now.
+// TopicID returns the ID under which the installation knows the topic that the brokers have now.
 func (c *Client) TopicID(ctx context.Context) (string, error) {
 	topic, err := c.describeTopic(kadm.WithAuthorizedOps(ctx)) // the option bypasses the client's cache
-	return idOf(topic), err
+	if err != nil {
+		return "", err
+	}
+	a := c.admitted.Load()
+	if !a.isAbout(topic) {
+		if a, err = c.admit(ctx, false); err != nil {
+			return "", err
+		}
+	}
+	return a.ledger.topicID, nil
 }
 
 // unlessPartial returns nil if some brokers have responded. The partitions of the others are missing in the response.

@@ -30,6 +30,7 @@ func must(t *testing.T, err error) {
 // cluster is an installation. Its processes share only the bucket and Kafka.
 type cluster struct {
 	t      *testing.T
+	fake   *kfake.Cluster
 	cfg    Config
 	label  string
 	bucket *logbucket.Bucket
@@ -48,7 +49,7 @@ func newCluster(t *testing.T, brokerSettings ...string) *cluster {
 	t.Cleanup(fake.Close)
 	cfg := DefaultConfig()
 	cfg.Address, cfg.Partitions = strings.Join(fake.ListenAddrs(), ","), 2
-	return &cluster{t: t, cfg: cfg, label: "tempod", bucket: logbucket.New(), inUse: true}
+	return &cluster{t: t, fake: fake, cfg: cfg, label: "tempod", bucket: logbucket.New(), inUse: true}
 }
 
 // neighbour returns another installation with the same settings.

@@ -190,10 +190,14 @@ func (c *Client) inspect(ctx context.Context, t openTopic) (exists, isBuilt bool
 	other := &Client{cfg: c.cfg, admin: c.admin, log: c.log, in: c.in, groupPrefix: t.GroupPrefix}
 	other.cfg.Topic = t.Topic
 	topic, err := other.describeTopic(kadm.WithAuthorizedOps(ctx)) // the option bypasses the client's cache
-	if errors.Is(err, kerr.UnknownTopicOrPartition) || (err == nil && idOf(topic) != t.id) {
+	if errors.Is(err, kerr.UnknownTopicOrPartition) {
 		return false, false, nil
 	}
-	if err != nil {
+	id := idOf(topic)
+	if err == nil && id != t.id {
+		id, err = other.identify(ctx, topic)
+	}
+	if err != nil || id != t.id {
 		return false, false, err
 	}
 	l := &ledger{topicID: t.id, parts: map[int32]*ledgerEntry{}}

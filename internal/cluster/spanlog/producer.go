@@ -125,13 +125,13 @@ func (c *Client) replaceProducer(topicLimit int) error {
 }
 
 // adopt follows a topic that has changed its settings or was created again.
-func (c *Client) adopt(ctx context.Context, topic kadm.TopicDetail) error {
-	now := &topicState{topic, c.describeSettings(ctx)}
-	limit := now.settings.number("max.message.bytes")
+func (c *Client) adopt(ctx context.Context, topic kadm.TopicDetail, ledgerID string) error {
+	now := &topicState{topic, ledgerID, c.describeSettings(ctx)}
+	limit := now.settings.number(maxMessageBytes)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	before := c.topic.Load()
-	recreated := before != nil && before.ID != topic.ID
+	recreated := before != nil && before.ledgerID != ledgerID
 	if len(now.settings) == 0 && before != nil && !recreated { // a failed request must not end a refusal
 		now.settings = before.settings
 	}
@@ -159,7 +159,7 @@ func (c *Client) lowerLimit(ctx context.Context, refused *producer) error {
 	if c.producer.Load() != refused {
 		return nil
 	}
-	limit := c.describeSettings(ctx).number("max.message.bytes")
+	limit := c.describeSettings(ctx).number(maxMessageBytes)
 	c.described = limit
 	switch {
 	case limit > 0 && limit < refused.limit:

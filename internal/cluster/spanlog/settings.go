@@ -10,37 +10,10 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
-	"github.com/twmb/franz-go/pkg/kerr"
 
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 	"github.com/ringctl/ringctl/internal/support/humanize"
 )
-
-// replicas is the number of replicas of a new topic, if there are so many brokers. Two of three must have a record
-// before it is acknowledged.
-const replicas = 3
-
-const uncleanElection = "unclean.leader.election.enable"
-
-// createTopic creates the topic with the settings on which the spans depend, whatever the brokers' defaults are.
-func (c *Client) createTopic(ctx context.Context, brokers int) error {
-	copies := min(replicas, brokers)
-	settings := map[string]*string{
-		"cleanup.policy":      new("delete"),
-		"max.message.bytes":   new(strconv.Itoa(c.cfg.MaxRecordBytes + 1<<16)),
-		"min.insync.replicas": new(strconv.Itoa(max(1, copies-1))),
-		uncleanElection:       new("false"),
-	}
-	_, err := c.admin.CreateTopic(ctx, c.cfg.Partitions, int16(copies), settings, c.cfg.Topic)
-	if errors.Is(err, kerr.PolicyViolation) || errors.Is(err, kerr.InvalidConfig) { // hosted brokers may fix this key
-		delete(settings, uncleanElection)
-		_, err = c.admin.CreateTopic(ctx, c.cfg.Partitions, int16(copies), settings, c.cfg.Topic)
-	}
-	if err != nil && !errors.Is(err, kerr.TopicAlreadyExists) {
-		return fmt.Errorf("kafka: %w: create topic %s: %w", ErrNoTopic, c.cfg.Topic, err)
-	}
-	return nil
-}
 
 // topicSettings has the configuration of the topic. It is empty if the brokers do not tell, which takes a permission
 // of its own.
@@ -66,13 +39,14 @@ func (s topicSettings) number(key string) int {
 // topicState is the topic as this process has last seen it.
 type topicState struct {
 	kadm.TopicDetail
+	ledgerID string // see Client.identify
 	settings topicSettings
 }
 
 // unwritable returns an error if Kafka may delete any record, because it keeps only the last one of each tenant.
 // Readers go on, to save what is left.
 func (t *topicState) unwritable() error {
-	if t == nil || !strings.Contains(t.settings["cleanup.policy"], "compact") {
+	if t == nil || !strings.Contains(t.settings[cleanupPolicy], "compact") {
 		return nil
 	}
 	return fmt.Errorf("kafka: %w: Kafka compacts the topic %s, which deletes spans; set its cleanup.policy to delete",
@@ -98,14 +72,15 @@ func (c *Client) Risks() (all []ringapi.Risk) {
 		return all
 	}
 	var single, outOfSync bool
-	least := t.settings.number("min.insync.replicas")
+	least := t.settings.number(minInSync)
 	for _, p := range t.Partitions {
 		single = single || len(p.Replicas) == 1
 		outOfSync = outOfSync || (len(p.Replicas) > 1 && len(p.ISR) < max(2, least))
 	}
-	if single {
+	if single && !c.cfg.ReplicatedByStorage {
 		add(ringapi.RiskKafkaTopic, "the Kafka topic %s has a single copy, so the loss of one broker loses spans; "+
-			"raise its replication factor", t.Topic)
+			"raise its replication factor, or set ingest.kafka.replicated_by_storage if the brokers keep their "+
+			"records in object storage", t.Topic)
 	}
 	if outOfSync {
 		add(ringapi.RiskKafkaTopic, "partitions of the Kafka topic %s have fewer than %d in-sync replicas; "+
