@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/twmb/franz-go/pkg/kversion"
 
 	"github.com/ringctl/ringctl/internal/support/secret"
 	"github.com/ringctl/ringctl/internal/support/security"
@@ -175,7 +177,7 @@ func (c *Config) ClientOptions() ([]kgo.Opt, error) {
 		return nil, err
 	}
 	options := []kgo.Opt{kgo.SeedBrokers(c.brokers()...), kgo.ClientID(c.ClientID), kgo.Rack(c.ClientRack), kgo.DialTimeout(c.DialTimeout),
-		kgo.MetadataMaxAge(10 * time.Second), kgo.MetadataMinAge(250 * time.Millisecond)}
+		kgo.MetadataMaxAge(10 * time.Second), kgo.MetadataMinAge(250 * time.Millisecond), kgo.MaxVersions(versions())}
 	if c.needsLoopback(auth) {
 		auth = loopbackLogin{auth}
 	}
@@ -193,6 +195,14 @@ func (c *Config) ClientOptions() ([]kgo.Opt, error) {
 		}))
 	}
 	return options, nil
+}
+
+// versions returns the highest version of each request. A broker must respond to any version of ApiVersions, but
+// WarpStream closes the connection at version 5, which adds nothing that tempod needs.
+func versions() *kversion.Versions {
+	highest := kversion.Stable()
+	highest.SetMaxKeyVersion(kmsg.ApiVersions.Int16(), 4)
+	return highest
 }
 
 func (c *Config) brokers() []string {

@@ -154,3 +154,15 @@ func TestABrokerThatNamesNoIDYetHasTheSameTopic(t *testing.T) {
 		t.Errorf("got the offset %d and the losses %v, want 1 and none", next, c.losses)
 	}
 }
+
+func TestTheFirstRequestSuitsEveryBroker(t *testing.T) {
+	c := newCluster(t)
+	c.fake.ControlKey(int16(kmsg.ApiVersions), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		c.fake.KeepControl()
+		if r.GetVersion() > 4 {
+			t.Errorf("got version %d of ApiVersions, want at most 4", r.GetVersion())
+		}
+		return nil, nil, false
+	})
+	write(t, c.start(), 0, "a", "x")
+}
