@@ -29,6 +29,9 @@ func countTenants(m transport.Metrics, p *model.Process) tenantCounts {
 		}
 	}
 	each(l.Received, func(c *tenantCount, s transport.Series) { c.sent += s.Value })
+	if out[""].sent == 0 { // tempod has this series from its start, and it stands for no tenant
+		delete(out, "")
+	}
 	each(l.Requests.Passed, func(c *tenantCount, s transport.Series) { c.requests += s.Value })
 	each(l.Requests.Refused, func(c *tenantCount, s transport.Series) {
 		c.requests, c.refusedRequests = c.requests+s.Value, c.refusedRequests+s.Value

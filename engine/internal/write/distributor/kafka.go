@@ -44,6 +44,7 @@ func (d *Distributor) storeInLog(ctx context.Context, tenantID string, l tenant.
 		if errors.Is(err, spanlog.ErrTooLarge) && d.deps.SpanLog.RecordLimit() < limit {
 			continue // the log has learned the limit of its topic
 		}
+		d.metrics.kafka.count(records, err)
 		if err == nil && tooLarge > 0 {
 			d.noteRefused(ctx, tenantID, ofTraces)
 			d.discard(out, tenantID, "span_too_large", tooLarge, fmt.Sprintf("SPAN_TOO_LARGE: %d spans: a record in Kafka is limited to %d bytes "+

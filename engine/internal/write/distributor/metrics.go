@@ -13,6 +13,7 @@ type metrics struct {
 	pushFailures       *prometheus.CounterVec // replica
 	push, delay        prometheus.Histogram
 	tenantsRefused     prometheus.Counter
+	kafka              kafkaMetrics
 }
 
 func newMetrics(reg prometheus.Registerer) metrics {
@@ -31,6 +32,9 @@ func newMetrics(reg prometheus.Registerer) metrics {
 			Help: "Exports refused because of tenants.max_tenants."}),
 	}
 	reg.MustRegister(m.tenantsRefused, m.spans, m.bytes, m.discarded, m.refused, m.truncated, m.pushFailures, m.push, m.delay)
+	m.kafka = newKafkaMetrics(reg)
+	// An autoscaler takes a pod without its signal for a busy one. The series without a tenant is there from the start.
+	m.bytes.WithLabelValues("")
 	return m
 }
 
