@@ -30,7 +30,7 @@ func WatchLifecycleRules(
 		case "s3":
 			root = c.S3.Prefix
 			rules, err = s3.LifecycleRules(ctx, c.S3)
-			removeDeleteMarkers(ctx, c.S3, log)
+			removeOldIndexes(ctx, c.S3, log)
 		case "gcs":
 			root = c.GCS.Prefix
 			rules, err = gcs.LifecycleRules(ctx, c.GCS)
@@ -51,19 +51,27 @@ func WatchLifecycleRules(
 	}
 }
 
-// removeDeleteMarkers tidies the prefix that every poll lists, if the bucket keeps a marker for each deleted object.
-// Listings must skip these markers. All objects below the prefix are derived from the blocks, so their old versions
-// restore nothing.
-func removeDeleteMarkers(ctx context.Context, c s3.Config, log *slog.Logger) {
-	collects, err := s3.CollectsDeleteMarkers(ctx, c)
+// removeOldIndexes tidies the prefix that every poll lists, if the bucket has versioning. Listings must skip the delete
+// markers there. And an index is replaced for each new block, so within the days of a lifecycle rule it would pass the
+// number of versions at which some stores refuse further writes. All objects below the prefix are derived from the
+// blocks, so their old versions restore nothing.
+func removeOldIndexes(ctx context.Context, c s3.Config, log *slog.Logger) {
+	versions, err := s3.ReadVersions(ctx, c)
 	if err != nil {
 		log.Debug("cannot check the versioning of the bucket", "err", err)
-	}
-	if !collects {
 		return
 	}
-	if err := s3.RemoveOldVersions(ctx, c, catalog.IndexPrefix); err != nil && ctx.Err() == nil {
+	if versions == s3.Unversioned {
+		return
+	}
+	err = s3.RemoveOldVersions(ctx, c, catalog.IndexPrefix)
+	switch {
+	case err == nil || ctx.Err() != nil:
+	case versions == s3.VersionsStay:
 		log.Warn("the bucket has versioning and keeps its delete markers, so its listings get slower every day; "+
 			"add a lifecycle rule with NoncurrentVersionExpiration and ExpiredObjectDeleteMarker", "err", err)
+	default:
+		log.Info("cannot remove the old versions of indexes; if the store limits the versions of an object, "+
+			"let a lifecycle rule remove them after one day", "prefix", catalog.IndexPrefix, "err", err)
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/aws/aws-sdk-go-v2/service/sts"
 	"github.com/minio/minio-go/v7/pkg/credentials"
 
 	"github.com/ringctl/ringctl/internal/support/renewing"
@@ -30,6 +31,20 @@ type chain struct {
 // roleVariables name a service that issues credentials. Without them, the library asks the machine's metadata service.
 var roleVariables = []string{
 	"AWS_WEB_IDENTITY_TOKEN_FILE", "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI", "AWS_CONTAINER_CREDENTIALS_FULL_URI",
+}
+
+// tokenService returns the URL at which a web identity is exchanged for credentials, or "" for the library's choice.
+// The library knows only the domains of the global and the Chinese regions.
+func tokenService(ctx context.Context) string {
+	region := os.Getenv("AWS_REGION")
+	if region == "" || os.Getenv("AWS_WEB_IDENTITY_TOKEN_FILE") == "" {
+		return ""
+	}
+	endpoint, err := sts.NewDefaultEndpointResolverV2().ResolveEndpoint(ctx, sts.EndpointParameters{Region: &region})
+	if err != nil {
+		return ""
+	}
+	return endpoint.URI.String()
 }
 
 // anonymousFor is the time after which a process without credentials looks for some again.

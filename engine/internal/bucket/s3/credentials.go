@@ -28,7 +28,8 @@ func (c *Config) credentials(ctx context.Context, transport http.RoundTripper) (
 				SessionToken: v.SessionToken, SignerType: credentials.SignatureV4}, err
 		})
 	default:
-		p = cached(renewing.New("S3", (&chain{transport: transport, role: new(credentials.IAM)}).fetch).Get)
+		sources := &chain{transport: transport, role: &credentials.IAM{Endpoint: tokenService(ctx)}}
+		p = cached(renewing.New("S3", sources.fetch).Get)
 	}
 	if c.SignatureV2 {
 		p = signatureV2{p}

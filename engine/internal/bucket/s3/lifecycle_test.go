@@ -15,12 +15,15 @@ func TestLifecycleRulesAreThoseThatTakeObjects(t *testing.T) {
 	rule := func(id, status, rest string) string {
 		return "<Rule><ID>" + id + "</ID><Status>" + status + "</Status>" + rest + "</Rule>"
 	}
+	move := func(days, class string) string {
+		return "<Transition><Days>" + days + "</Days><StorageClass>" + class + "</StorageClass></Transition>"
+	}
 	const week, tag = "<Expiration><Days>7</Days></Expiration>", "<Tag><Key>team</Key><Value>a</Value></Tag>"
 	rules := rule("all", "Enabled", week) + rule("off", "Disabled", week) +
 		rule("ours", "Enabled", "<Filter><And><Prefix>p/</Prefix>"+tag+"</And></Filter>"+week) +
 		rule("theirs", "Enabled", "<Filter><Tag><Key>team</Key><Value>b</Value></Tag></Filter>"+week) +
 		rule("markers", "Enabled", "<Expiration><ExpiredObjectDeleteMarker>true</ExpiredObjectDeleteMarker></Expiration>") +
-		rule("cold", "Enabled", "<Transition><Days>30</Days><StorageClass>GLACIER</StorageClass></Transition>")
+		rule("cold", "Enabled", move("10", "STANDARD_IA")+move("30", "GLACIER")+move("180", "DEEP_ARCHIVE"))
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body := "<ListBucketResult></ListBucketResult>"
 		if r.URL.Query().Has("lifecycle") {
@@ -44,13 +47,19 @@ func TestAVersionedBucketNeedsRulesForItsMarkers(t *testing.T) {
 	)
 	for _, c := range []struct {
 		versioning, rule string
-		want             bool
+		want             s3.Versions
 	}{
-		{"", "", false}, {"Enabled", "", true}, {"Suspended", versions, true}, {"Enabled", markers, true},
-		{"Enabled", versions + markers, false}, {"Enabled", "<Prefix>other/</Prefix>" + versions + markers, true},
+		{"", "", s3.Unversioned}, {"Enabled", "", s3.VersionsStay}, {"Suspended", versions, s3.VersionsStay},
+		{"Enabled", markers, s3.VersionsStay}, {"Enabled", versions + markers, s3.VersionsExpire},
+		{"Enabled", "<Prefix>other/</Prefix>" + versions + markers, s3.VersionsStay},
+		{"Enabled", "denied", s3.VersionsStay},
 	} {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			body := "<ListBucketResult></ListBucketResult>"
+			if r.URL.Query().Has("lifecycle") && c.rule == "denied" {
+				deny(w, r)
+				return
+			}
 			if r.URL.Query().Has("lifecycle") {
 				body = "<LifecycleConfiguration><Rule><Status>Enabled</Status>" + c.rule + "</Rule></LifecycleConfiguration>"
 			} else if r.URL.Query().Has("versioning") {
@@ -58,11 +67,11 @@ func TestAVersionedBucketNeedsRulesForItsMarkers(t *testing.T) {
 			}
 			_, _ = io.WriteString(w, body)
 		}))
-		got, err := s3.CollectsDeleteMarkers(t.Context(), s3.Config{Bucket: "traces", Region: "r", Prefix: "prod",
+		got, err := s3.ReadVersions(t.Context(), s3.Config{Bucket: "traces", Region: "r", Prefix: "prod",
 			Endpoint: server.Listener.Addr().String(), AccessKey: "a", SecretKey: "s", Insecure: true})
 		server.Close()
 		if got != c.want || err != nil {
-			t.Errorf("%+v: got %t and %v", c, got, err)
+			t.Errorf("%+v: got %d and %v", c, got, err)
 		}
 	}
 }
