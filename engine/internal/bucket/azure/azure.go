@@ -13,8 +13,10 @@ import (
 	"net/http"
 	"net/url"
 	"os"
+	"path"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/google/uuid"
@@ -110,6 +112,8 @@ type api struct {
 	client   *rest.Client
 	url      string // of the container
 	pageSize string // of lists; empty: 5,000
+	// hasDirectories is set once a listing has shown that the account has a hierarchical namespace.
+	hasDirectories atomic.Bool
 }
 
 // ContentURL implements rest.API.
@@ -165,9 +169,11 @@ func (a *api) List(ctx context.Context, prefix, page string) ([]bucket.Object, s
 	}
 	objects := make([]bucket.Object, 0, len(list.Blobs))
 	for _, b := range list.Blobs {
-		if b.Type != "directory" { // a hierarchical namespace lists those too
-			objects = append(objects, bucket.Object{Name: b.Name, Size: b.Size, Modified: time.Time(b.Modified)})
+		if b.Type == "directory" {
+			a.hasDirectories.Store(true)
+			continue
 		}
+		objects = append(objects, bucket.Object{Name: b.Name, Size: b.Size, Modified: time.Time(b.Modified)})
 	}
 	return objects, list.NextMarker, nil
 }
@@ -176,7 +182,23 @@ func (a *api) List(ctx context.Context, prefix, page string) ([]bucket.Object, s
 func (a *api) Delete(ctx context.Context, key string) error {
 	_, _, err := a.client.Call(ctx, rest.Request{Method: http.MethodDelete, URL: a.ContentURL(key),
 		Header: map[string]string{"X-Ms-Delete-Snapshots": "include"}})
+	if err == nil && a.hasDirectories.Load() {
+		a.removeIfEmpty(ctx, path.Dir(key))
+	}
 	return err
+}
+
+// removeIfEmpty removes the directory of a block after its last object. A hierarchical namespace would keep it for
+// ever, and show it in every listing. Azure refuses to remove a directory that has got an object meanwhile.
+func (a *api) removeIfEmpty(ctx context.Context, directory string) {
+	if uuid.Validate(path.Base(directory)) != nil {
+		return
+	}
+	objects, nextPage, err := a.List(ctx, directory+"/", "")
+	if err == nil && len(objects) == 0 && nextPage == "" {
+		// The object is gone, so a directory that stays is no failure of its deletion.
+		_, _, _ = a.client.Call(ctx, rest.Request{Method: http.MethodDelete, URL: a.ContentURL(directory)})
+	}
 }
 
 // Put implements rest.API.
