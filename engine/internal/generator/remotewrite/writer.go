@@ -146,6 +146,11 @@ type headers struct {
 // RoundTrip implements [http.RoundTripper].
 func (h *headers) RoundTrip(r *http.Request) (*http.Response, error) {
 	r = r.Clone(r.Context())
+	if r.Response == nil { // not after a redirect; the library has cleaned the path, which drops a trailing slash
+		configured, _ := url.Parse(h.s.endpoint.URL) // the library has parsed it
+		r.URL.Path = configured.Path
+		r.URL.RawPath = configured.RawPath
+	}
 	if h.s.w.cfg.TenantHeader {
 		r.Header.Set("X-Scope-OrgID", h.s.tenant)
 	}

@@ -157,6 +157,22 @@ func TestOutageLosesNothing(t *testing.T) {
 }
 
 // TestRefusedSamplesDoNotBlock covers a receiver that refuses a request for good, and a damaged file in the queue.
+func TestThePathStaysAsConfigured(t *testing.T) {
+	r := &receiver{arrived: make(chan struct{}, 1)}
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
+		if req.RequestURI != "/a%2Fb/write/?c=d" {
+			t.Errorf("got a request to %s", req.RequestURI)
+		}
+		r.ServeHTTP(w, req)
+	}))
+	defer s.Close()
+	w := open(t, t.TempDir(), s.URL+"/a%2Fb/write/?c=d", func(c *Config) { c.FlushDeadline = time.Minute })
+	run(t, w, func() { push(t, w, 1, 1) })
+	if len(r.values) == 0 {
+		t.Error("no sample has arrived")
+	}
+}
+
 func TestRefusedSamplesDoNotBlock(t *testing.T) {
 	r := &receiver{arrived: make(chan struct{}, 1), status: http.StatusBadRequest}
 	s := httptest.NewServer(r)
