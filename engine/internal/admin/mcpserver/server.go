@@ -40,7 +40,7 @@ func New(api http.Handler, version, defaults string, log *slog.Logger, reg prome
 			})
 	}
 	no := false
-	for _, t := range slices.Concat(queryTools, []tool{originTool, compareTool}, documentTools(documents)) {
+	for _, t := range slices.Concat(queryTools, []tool{diffTool, originTool, compareTool}, documentTools(documents)) {
 		server.AddTool(&mcp.Tool{Name: t.name, Description: t.about, InputSchema: t.schema(),
 			Annotations: &mcp.ToolAnnotations{ReadOnlyHint: true, DestructiveHint: &no, OpenWorldHint: &no}},
 			func(ctx context.Context, r *mcp.CallToolRequest) (*mcp.CallToolResult, error) {
@@ -89,7 +89,10 @@ func (t *tool) call(ctx context.Context, api http.Handler, r *mcp.CallToolReques
 }
 
 // query runs a tool that reads spans.
-func (t *tool) query(ctx context.Context, api explore.API, args map[string]string) (string, error) {
+func (t *tool) query(ctx context.Context, api localapi.Client, args map[string]string) (string, error) {
+	if t.send != nil {
+		return t.send(ctx, api.Client, args)
+	}
 	place := placeOf(args)
 	if t.compute != nil {
 		return t.compute(ctx, explore.In(api, place), args, time.Now())

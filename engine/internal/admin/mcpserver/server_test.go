@@ -33,6 +33,10 @@ func connect(t *testing.T) *mcp.ClientSession {
 			http.Error(w, "bad trace id", http.StatusBadRequest)
 			return
 		}
+		if r.Method == http.MethodPost {
+			io.Copy(w, r.Body) //nolint:errcheck // a buffer
+			return
+		}
 		if r.URL.Path == "/api/v2/traces/cut" {
 			w.Header().Set("Warning", `199 - "one block"`)
 			fmt.Fprint(w, `{"trace": {}}`)
@@ -69,7 +73,7 @@ func TestTools(t *testing.T) {
 	}
 	slices.Sort(names)
 	want := "compare-spans docs-config docs-traceql find-origin get-attribute-names get-attribute-values get-trace " +
-		"traceql-metrics-instant traceql-metrics-range traceql-search"
+		"traceql-metrics-instant traceql-metrics-range traceql-search traces-diff"
 	if got := strings.Join(names, " "); got != want {
 		t.Errorf("got the tools %s, want %s", got, want)
 	}
@@ -102,11 +106,23 @@ func TestTools(t *testing.T) {
 		{"traceql-search", map[string]any{"query": "{ status = }"}, "error: invalid TraceQL"},
 		{"traceql-search", map[string]any{"query": "{}", "start": "yesterday"}, "error: parsing time"},
 		{"get-trace", map[string]any{"trace_id": "none"}, "error: status 400: bad trace id"},
+		{"traces-diff", map[string]any{"base_trace_id": "1", "compare_trace_id": "2", "base_start": times["start"],
+			"base_end": times["end"]}, `{"base":{"end":1767326645,"start":1767323045,"traceId":"1"},` +
+			`"compare":{"end":0,"start":0,"traceId":"2"},"format":"trace-summary-v0-composed"}`},
+		{"traces-diff", map[string]any{"base_trace_id": "1", "compare_trace_id": "2", "base_end": times["end"]},
+			"error: base_start and base_end are needed together"},
 		{"get-trace", nil, "error: argument trace_id is missing"},
 	} {
 		if got := call(t.Context(), session, c.tool, c.args); !strings.Contains(got, c.want) {
 			t.Errorf("%s %v: got %.200s, want %s", c.tool, c.args, got, c.want)
 		}
+	}
+}
+
+func TestALargePatchMakesRoomForTheSummary(t *testing.T) {
+	got := withoutLargePatch(fmt.Appendf(nil, `{"summary":{},"patch":"%s"}`, strings.Repeat("x", maxResultBytes)))
+	if want := `{"patchOmitted":{"bytes":50002,"reason":"over_budget"},"summary":{}}`; string(got) != want {
+		t.Errorf("got %.200s, want %s", got, want)
 	}
 }
 

@@ -12,9 +12,10 @@ import (
 
 	"github.com/ringctl/ringctl/internal/spans/traceql"
 	"github.com/ringctl/ringctl/internal/tracing/explore"
+	"github.com/ringctl/ringctl/internal/tracing/traceclient"
 )
 
-// tool describes one MCP tool. One of request, text and compute is set.
+// tool describes one MCP tool. One of request, text, compute and send is set.
 type tool struct {
 	name, about string
 	args        []argument
@@ -26,6 +27,7 @@ type tool struct {
 	request func(args map[string]string, now time.Time) (target string, err error) // to the HTTP API
 	text    func(args map[string]string) (string, error)
 	compute func(ctx context.Context, api explore.API, args map[string]string, now time.Time) (string, error)
+	send    func(ctx context.Context, api *traceclient.Client, args map[string]string) (string, error)
 }
 
 type argument struct {
