@@ -100,7 +100,8 @@ func (t tempoTopic) brokers() (cfg spanlog.Config, reachable bool) {
 var tempoOnlyKeys = []string{
 	"consumer_group_lag_metric_update_interval", "consumer_group_offset_commit_interval", "disable_kafka_telemetry",
 	"last_produced_offset_retry_timeout", "max_consumer_lag_at_startup", "producer_compression",
-	"target_consumer_lag_at_startup",
+	"target_consumer_lag_at_startup", "api_versions_max_version", "max_decompress_batch_bytes",
+	"producer_batch_max_bytes", "producer_linger",
 }
 
 // readKafkaConfig overrides settings with those in a file, if one is named. The keys may be below their headings.

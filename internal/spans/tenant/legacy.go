@@ -44,6 +44,11 @@ func CurrentKey(flat string) []string {
 
 // withoutMeaning are the limits of Tempo that tempod does not have.
 var withoutMeaning = []string{"storage", "parquet_dedicated_columns", "metrics_generator.processor.local_blocks",
+	"ingestion.creation_grace_period", "forwarder_queue_size", "forwarder_workers",
+	"read.query_budget", "query_budget_mode", "query_budget_rate", "query_budget_burst",
+	"read.max_search_scanned_bytes", "read.max_metrics_scanned_bytes", "read.metrics_extrapolate",
+	"max_search_scanned_bytes", "max_metrics_scanned_bytes", "metrics_extrapolate",
+	"read.min_search_duration", "read.min_metrics_duration", "min_search_duration", "min_metrics_duration",
 	"read.max_condition_groups_per_tag_query", "read.metrics_spanonly_fetch", "read.engine_bytes_tracking",
 	"max_condition_groups_per_tag_query", "metrics_spanonly_fetch", "engine_bytes_tracking",
 	"read.span_pruning_enabled", "read.span_pruning_awareness", "span_pruning_enabled", "span_pruning_awareness",

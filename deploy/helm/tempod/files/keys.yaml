@@ -78,6 +78,7 @@ keys:
     block: {bloom_filter_false_positive: any, bloom_filter_shard_size_bytes: any, max_block_bytes: any, parquet_dedicated_columns: any, parquet_row_group_size_bytes: any, search_encoding: any, search_page_size_bytes: any, v2_encoding: any, v2_index_downsample_bytes: any, v2_index_page_size_bytes: any, version: any}
     concurrency: number
     consume_cycle_duration: any
+    flush_concurrency: any
     instance_id: any
     max_consuming_bytes: any
     partitions_per_instance: any
@@ -101,9 +102,10 @@ keys:
   cache:
     background: {writeback_buffer: number, writeback_goroutines: number}
     caches:
-      memcached: {addresses: any, circuit_breaker_consecutive_failures: number, circuit_breaker_interval: duration, circuit_breaker_timeout: duration, connect_timeout: duration, consistent_hash: switch, host: any, max_idle_conns: number, max_item_size: number, min_idle_conns_headroom_percentage: any, service: any, timeout: duration, tls_ca_path: any, tls_cert_path: any, tls_cipher_suites: any, tls_enabled: switch, tls_insecure_skip_verify: switch, tls_key_path: any, tls_min_version: any, tls_server_name: any, ttl: duration, update_interval: duration}
+      memcached: {addresses: any, circuit_breaker_consecutive_failures: number, circuit_breaker_interval: duration, circuit_breaker_timeout: duration, connect_timeout: duration, consistent_hash: switch, host: any, max_idle_conns: number, max_item_size: number, min_idle_conns_headroom_percentage: any, pin_servers: any, recently_used_conns_threshold: any, service: any, timeout: duration, tls_ca_path: any, tls_cert_path: any, tls_cipher_suites: any, tls_enabled: switch, tls_insecure_skip_verify: switch, tls_key_path: any, tls_min_version: any, tls_server_name: any, ttl: duration, update_interval: duration}
       redis: {circuit_breaker_consecutive_failures: number, circuit_breaker_interval: duration, circuit_breaker_timeout: duration, conn_max_idle_time: duration, conn_max_lifetime: duration, db: number, endpoint: any, expiration: duration, idle_timeout: duration, master_name: any, max_connection_age: duration, max_item_size: number, max_redirects: number, min_idle_conns: number, password: any, pool_size: number, read_only: switch, route_by_latency: switch, route_randomly: switch, sentinel_password: any, sentinel_username: any, single_node: switch, timeout: duration, tls_ca_path: any, tls_cert_path: any, tls_cipher_suites: any, tls_enabled: switch, tls_insecure_skip_verify: switch, tls_key_path: any, tls_min_version: any, tls_server_name: any, ttl: duration, username: any}
       roles: any
+      store_probability: any
   compactor:
     compaction: {block_retention: duration, compacted_block_retention: duration, compaction_cycle: duration, compaction_settle: duration, compaction_window: duration, convert_tempo_blocks: switch, max_block_bytes: any, max_compaction_objects: any, max_compaction_spans: number, max_input_blocks: number, max_time_per_tenant: any, min_free_disk_percent: number, remove_copies_after: duration, retention_concurrency: any, v2_in_buffer_bytes: any, v2_out_buffer_bytes: any, v2_prefetch_traces_count: any}
     disabled: switch
@@ -140,7 +142,7 @@ keys:
         endpoints: any
         tls: {cert_file: any, insecure: switch}
     ingester_write_path_enabled: any
-    kafka_config: {address: any, auto_create_topic_default_partitions: any, auto_create_topic_enabled: any, client_id: any, client_rack: any, consumer_group: any, consumer_group_lag_metric_update_interval: any, consumer_group_offset_commit_interval: any, dial_timeout: any, disable_kafka_telemetry: any, last_produced_offset_retry_timeout: any, max_consumer_lag_at_startup: any, producer_compression: any, producer_max_buffered_bytes: any, producer_max_record_size_bytes: any, sasl_mechanism: any, sasl_msk_iam_access_key: any, sasl_msk_iam_file_path: any, sasl_msk_iam_http_socket_path: any, sasl_msk_iam_http_socket_timeout: any, sasl_msk_iam_secret_key: any, sasl_msk_iam_session_token: any, sasl_msk_iam_user_agent: any, sasl_oauthbearer_extensions: any, sasl_oauthbearer_file_path: any, sasl_oauthbearer_http_socket_path: any, sasl_oauthbearer_http_socket_timeout: any, sasl_oauthbearer_token: any, sasl_oauthbearer_zid: any, sasl_password: any, sasl_username: any, target_consumer_lag_at_startup: any, tls_ca_path: any, tls_cert_path: any, tls_cipher_suites: any, tls_enabled: any, tls_insecure_skip_verify: any, tls_key_path: any, tls_min_version: any, tls_server_name: any, topic: any, write_timeout: any}
+    kafka_config: {address: any, api_versions_max_version: any, auto_create_topic_default_partitions: any, auto_create_topic_enabled: any, client_id: any, client_rack: any, consumer_group: any, consumer_group_lag_metric_update_interval: any, consumer_group_offset_commit_interval: any, dial_timeout: any, disable_kafka_telemetry: any, last_produced_offset_retry_timeout: any, max_consumer_lag_at_startup: any, max_decompress_batch_bytes: any, producer_compression: any, producer_max_buffered_bytes: any, producer_max_record_size_bytes: any, sasl_mechanism: any, sasl_msk_iam_access_key: any, sasl_msk_iam_file_path: any, sasl_msk_iam_http_socket_path: any, sasl_msk_iam_http_socket_timeout: any, sasl_msk_iam_secret_key: any, sasl_msk_iam_session_token: any, sasl_msk_iam_user_agent: any, sasl_oauthbearer_extensions: any, sasl_oauthbearer_file_path: any, sasl_oauthbearer_http_socket_path: any, sasl_oauthbearer_http_socket_timeout: any, sasl_oauthbearer_token: any, sasl_oauthbearer_zid: any, sasl_password: any, sasl_username: any, target_consumer_lag_at_startup: any, tls_ca_path: any, tls_cert_path: any, tls_cipher_suites: any, tls_enabled: any, tls_insecure_skip_verify: any, tls_key_path: any, tls_min_version: any, tls_server_name: any, topic: any, write_timeout: any}
     kafka_write_path_enabled: any
     log_discarded_spans: {enabled: any, filter_by_status_error: any, include_all_attributes: any}
     log_received_spans: {enabled: switch, filter_by_status_error: switch, include_all_attributes: switch}
@@ -383,7 +385,7 @@ keys:
   http_api_prefix: any
   ingest:
     enabled: any
-    kafka: {abandon_topic: any, address: any, auto_create_topic_default_partitions: number, auto_create_topic_enabled: switch, client_id: any, client_rack: any, compression: any, consumer_group: any, consumer_group_lag_metric_update_interval: any, consumer_group_offset_commit_interval: any, consumer_group_prefix: any, crowded_section_duration: duration, dial_timeout: duration, disable_kafka_telemetry: any, foreign_topic: any, last_produced_offset_retry_timeout: any, max_consumer_lag_at_startup: any, producer_compression: any, producer_max_buffered_bytes: number, producer_max_record_size_bytes: number, sasl_mechanism: any, sasl_msk_iam_access_key: any, sasl_msk_iam_file_path: any, sasl_msk_iam_http_socket_path: any, sasl_msk_iam_http_socket_timeout: duration, sasl_msk_iam_region: any, sasl_msk_iam_secret_key: any, sasl_msk_iam_session_token: any, sasl_msk_iam_user_agent: any, sasl_oauthbearer_extensions: any, sasl_oauthbearer_file_path: any, sasl_oauthbearer_http_socket_path: any, sasl_oauthbearer_http_socket_timeout: duration, sasl_oauthbearer_token: any, sasl_oauthbearer_token_file: any, sasl_oauthbearer_zid: any, sasl_password: any, sasl_username: any, section_duration: duration, target_consumer_lag_at_startup: any, tls_ca_path: any, tls_cert_path: any, tls_cipher_suites: any, tls_enabled: switch, tls_insecure_skip_verify: switch, tls_key_path: any, tls_min_version: any, tls_server_name: any, topic: any, write_timeout: duration}
+    kafka: {abandon_topic: any, address: any, api_versions_max_version: any, auto_create_topic_default_partitions: number, auto_create_topic_enabled: switch, client_id: any, client_rack: any, compression: any, consumer_group: any, consumer_group_lag_metric_update_interval: any, consumer_group_offset_commit_interval: any, consumer_group_prefix: any, crowded_section_duration: duration, dial_timeout: duration, disable_kafka_telemetry: any, foreign_topic: any, last_produced_offset_retry_timeout: any, max_consumer_lag_at_startup: any, max_decompress_batch_bytes: any, producer_compression: any, producer_max_buffered_bytes: number, producer_max_record_size_bytes: number, replicated_by_storage: switch, sasl_mechanism: any, sasl_msk_iam_access_key: any, sasl_msk_iam_file_path: any, sasl_msk_iam_http_socket_path: any, sasl_msk_iam_http_socket_timeout: duration, sasl_msk_iam_region: any, sasl_msk_iam_secret_key: any, sasl_msk_iam_session_token: any, sasl_msk_iam_user_agent: any, sasl_oauthbearer_extensions: any, sasl_oauthbearer_file_path: any, sasl_oauthbearer_http_socket_path: any, sasl_oauthbearer_http_socket_timeout: duration, sasl_oauthbearer_token: any, sasl_oauthbearer_token_file: any, sasl_oauthbearer_zid: any, sasl_password: any, sasl_username: any, section_duration: duration, target_consumer_lag_at_startup: any, tls_ca_path: any, tls_cert_path: any, tls_cipher_suites: any, tls_enabled: switch, tls_insecure_skip_verify: switch, tls_key_path: any, tls_min_version: any, tls_server_name: any, topic: any, write_timeout: duration}
   ingester:
     complete_block_timeout: duration
     concurrent_flushes: any
@@ -480,6 +482,7 @@ keys:
       label: any
     create_new_traces: any
     enable: any
+    enable_open_metrics_text_created_samples: any
     graceful_shutdown_timeout: any
     grpc_collect_max_streams_by_conn: any
     grpc_listen_address: any
@@ -522,10 +525,12 @@ keys:
     log_source_ips_full: any
     log_source_ips_header: any
     log_source_ips_regex: any
+    metrics_cache_duration: any
     proxy_protocol_enabled: any
     register_instrumentation: any
     report_grpc_codes_in_instrumentation_label_enabled: any
     tls_cipher_suites: any
+    tls_curve_preferences: any
     tls_min_version: any
     trace_request_exclude_headers_list: any
     trace_request_headers: any
@@ -634,6 +639,7 @@ keys:
     join_members: any
     leave_timeout: duration
     left_ingesters_timeout: duration
+    local_state_cache_enabled: any
     max_concurrent_writes: number
     max_heartbeat_ahead: duration
     max_join_backoff: duration
@@ -881,7 +887,7 @@ keys:
       cost_attribution: {dimensions: any, max_cardinality: number}
       forwarders: any
       global: {max_bytes_per_trace: number}
-      ingestion: {artificial_delay: any, burst_size_bytes: number, max_attribute_bytes: number, max_global_traces_per_user: number, max_traces_per_user: number, rate_limit_bytes: number, rate_strategy: any, retry_info_enabled: switch, tenant_shard_size: number, write_path: any}
+      ingestion: {artificial_delay: any, burst_size_bytes: number, creation_grace_period: any, max_attribute_bytes: number, max_global_traces_per_user: number, max_traces_per_user: number, rate_limit_bytes: number, rate_strategy: any, retry_info_enabled: switch, tenant_shard_size: number, write_path: any}
       metrics_generator:
         collection_interval: any
         disable_collection: switch
@@ -977,7 +983,9 @@ keys:
         max_metrics_duration: any
         max_query_bytes: number
         max_search_duration: any
+        metrics_extrapolate: any
         metrics_spanonly_fetch: any
+        query_budget: {burst: any, mode: any, rate: any}
         span_pruning_awareness: any
         span_pruning_enabled: any
         unsafe_query_hints: switch
@@ -1003,6 +1011,7 @@ keys:
     max_search_bytes_per_trace: any
     max_search_duration: any
     max_traces_per_user: number
+    metrics_extrapolate: any
     metrics_generator_client: any
     metrics_generator_collection_interval: any
     metrics_generator_disable_collection: switch
@@ -1078,7 +1087,7 @@ keys:
     user_configurable_overrides:
       api: {check_for_conflicting_runtime_overrides: switch}
       client:
-        azure: {buffer_size: any, container_name: any, endpoint_suffix: any, hedge_requests_at: duration, hedge_requests_up_to: number, max_buffers: any, prefix: any, storage_account_key: any, storage_account_name: any, use_federated_token: switch, use_managed_identity: switch, use_v2_sdk: any, user_assigned_id: any}
+        azure: {buffer_size: any, container_name: any, endpoint_suffix: any, hedge_requests_at: duration, hedge_requests_up_to: number, list_blocks_concurrency: any, max_buffers: any, prefix: any, storage_account_key: any, storage_account_name: any, use_federated_token: switch, use_managed_identity: switch, use_v2_sdk: any, user_assigned_id: any}
         backend: any
         confirm_versioning: any
         gcs: {bucket_name: any, chunk_buffer_size: any, endpoint: any, hedge_requests_at: duration, hedge_requests_up_to: number, insecure: switch, list_blocks_concurrency: any, max_retries: any, object_cache_control: any, object_metadata: any, prefix: any}
@@ -1095,6 +1104,7 @@ keys:
           insecure: switch
           insecure_skip_verify: switch
           list_blocks_concurrency: any
+          max_idle_connections: any
           max_retries: number
           metadata: any
           native_aws_auth_enabled: switch
@@ -1117,11 +1127,13 @@ keys:
           tls_key_path: any
           tls_min_version: any
           tls_server_name: any
+        s3express: any
       enabled: switch
       poll_interval: duration
   partition_ring_live_store: any
   querier:
     ask_timeout: duration
+    blocklist_polling: any
     extra_query_delay: any
     frontend_worker:
       dns_lookup_duration: any
@@ -1156,7 +1168,7 @@ keys:
     max_bytes_per_tenant: number
     max_concurrent_queries: number
     metrics: {concurrent_blocks: any, time_overlap_cutoff: any}
-    partition_ring: {hedging_delay: any, minimize_requests: any, preferred_zone: any}
+    partition_ring: {hedging_delay: any, minimize_requests: any, preferred_zone: any, read_lookback_period: any}
     query_live_store: any
     query_relevant_ingesters: any
     query_timeout: any
@@ -1195,6 +1207,9 @@ keys:
     api_timeout: duration
     default_result_limit: number
     default_spans_per_span_set: number
+    job_cost:
+      calibration: {enabled: any}
+      live_store_cost: any
     log_queries: switch
     log_queries_longer_than: duration
     log_query_request_headers: any
@@ -1209,12 +1224,13 @@ keys:
     max_retries: any
     max_spans_per_span_set: number
     mcp_server: {enabled: switch}
-    metrics: {concurrent_jobs: any, duration_slo: duration, exemplars: any, interval: any, max_duration: duration, max_exemplars: number, max_intervals: any, max_response_series: number, query_backend_after: any, streaming_shards: any, target_bytes_per_job: any, throughput_bytes_slo: number}
+    metrics: {concurrent_jobs: any, duration_slo: duration, exemplars: any, interval: any, max_duration: duration, max_exemplars: number, max_intervals: any, max_response_series: number, max_scanned_bytes: any, min_duration: any, query_backend_after: any, streaming_shards: any, target_bytes_per_job: any, throughput_bytes_slo: number}
     metrics_max_duration: duration
     multi_tenant_queries_enabled: switch
     page: {enabled: switch, logs_url: any}
     querier_forget_delay: any
     query_end_cutoff: any
+    query_tracker: {enabled: any, max_queries_per_tenant: any, max_query_text_bytes: any}
     response_consumers: any
     rf1_after: any
     search:
@@ -1225,8 +1241,10 @@ keys:
       ingester_shards: any
       max_duration: duration
       max_result_limit: number
+      max_scanned_bytes: any
       max_spans_per_span_set: number
       metadata_slo: {duration_slo: duration, throughput_bytes_slo: number}
+      min_duration: any
       most_recent_shards: any
       query_backend_after: any
       query_ingesters_until: any
@@ -1248,6 +1266,7 @@ keys:
       http: {enabled: any, excluded_paths: any, excluded_user_agents: any, soft_validation: any}
       label: any
     create_new_traces: any
+    enable_open_metrics_text_created_samples: any
     graceful_shutdown_timeout: any
     grpc_collect_max_streams_by_conn: any
     grpc_compression: {ingester: any, live_store: any, metrics_generator: any, querier: any}
@@ -1292,10 +1311,12 @@ keys:
     log_source_ips_full: any
     log_source_ips_header: any
     log_source_ips_regex: any
+    metrics_cache_duration: any
     proxy_protocol_enabled: is not supported; disable the PROXY protocol in the load balancer
     register_instrumentation: any
     report_grpc_codes_in_instrumentation_label_enabled: any
     tls_cipher_suites: any
+    tls_curve_preferences: any
     tls_min_version: any
     trace_request_exclude_headers_list: any
     trace_request_headers: any
@@ -1304,7 +1325,7 @@ keys:
   span_profiling: any
   storage:
     trace:
-      azure: {buffer_size: any, container_name: any, endpoint_suffix: any, hedge_requests_at: duration, hedge_requests_up_to: number, max_buffers: any, prefix: any, storage_account_key: any, storage_account_name: any, use_federated_token: switch, use_managed_identity: switch, use_v2_sdk: any, user_assigned_id: any}
+      azure: {buffer_size: any, container_name: any, endpoint_suffix: any, hedge_requests_at: duration, hedge_requests_up_to: number, list_blocks_concurrency: any, max_buffers: any, prefix: any, storage_account_key: any, storage_account_name: any, use_federated_token: switch, use_managed_identity: switch, use_v2_sdk: any, user_assigned_id: any}
       backend: any
       background_cache: {writeback_buffer: number, writeback_goroutines: number}
       block: {bloom_filter_false_positive: any, bloom_filter_shard_size_bytes: any, parquet_dedicated_columns: any, parquet_row_group_size_bytes: any, search_encoding: any, search_page_size_bytes: any, v2_encoding: any, v2_index_downsample_bytes: any, v2_index_page_size_bytes: any, version: any}
@@ -1315,6 +1336,7 @@ keys:
       blocklist_poll_stale_tenant_index: any
       blocklist_poll_tenant_concurrency: any
       blocklist_poll_tenant_index_builders: any
+      blocklist_poll_tenant_index_v2: any
       blocklist_poll_tolerate_consecutive_errors: any
       blocklist_poll_tolerate_tenant_failures: any
       cache: any
@@ -1343,6 +1365,7 @@ keys:
         insecure: switch
         insecure_skip_verify: switch
         list_blocks_concurrency: any
+        max_idle_connections: any
         max_retries: number
         metadata: any
         native_aws_auth_enabled: switch
@@ -1365,12 +1388,14 @@ keys:
         tls_key_path: any
         tls_min_version: any
         tls_server_name: any
+      s3express: any
       search:
         cache_control: {column_index: any, footer: any, offset_index: any}
         chunk_size_bytes: any
         prefetch_trace_count: any
         read_buffer_count: any
         read_buffer_size_bytes: any
+        trace_by_id_read_buffer_size_bytes: any
       shared_with_tempo: switch
       wal: {blocksfilepath: any, completedfilepath: any, encoding: any, ingestion_time_range_slack: any, path: any, search_encoding: any, v2_encoding: any, version: any}
   stream_over_http_enabled: any

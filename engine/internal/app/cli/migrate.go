@@ -57,12 +57,10 @@ func checkMigration(ctx context.Context, cfg *config.Config, b bucket.Bucket, st
 	if err != nil {
 		return 0, err
 	}
-	for _, w := range cfg.Warnings() {
-		if tempoconfig.IsDifference(w) {
-			report.Findings = append(report.Findings, w)
-		}
-	}
-	if len(report.Findings) > 0 {
+	major, minor := tempoconfig.Differences(cfg.Warnings())
+	report.Findings = append(report.Findings, major...)
+	report.Minor = minor
+	if len(report.Findings)+len(minor) > 0 {
 		return exitFindings, report.Write(stdout)
 	}
 	return exitOK, report.Write(stdout)

@@ -51,6 +51,14 @@ func TestMigrateCommands(t *testing.T) {
 	run("check", long+fmt.Sprintf("overrides: {per_tenant_override_config: %q}", overrides), exitFindings,
 		"t 48h vParquet4 1 2023-11-14 2023-11-14 deleted")
 	run("check", long+"query_frontend: {api_timeout: 0s}", exitFindings, "unlike in Tempo")
+	run("check", "GET /status/config\n---\n"+long+`
+server: {grpc_server_keepalive_time: 2h, grpc_server_keepalive_timeout: 20s, grpc_server_max_connection_age: 1h}
+live_store_client: {grpc_client_config: {keepalive_time: 20s}}
+live_store: {wal: {path: /wal}}`, exitFindings, "findings: 1 * line 7: live_store.wal.path has no effect, "+
+		"unlike in Tempo: "+
+		"all local data is below storage.trace.wal.path, which must be on the volume minor differences: 1 "+
+		"(tempod --config.verify names each key) * the gRPC port keeps connections open and allows a ping every 10s: "+
+		"server.grpc_server_keepalive_time, server.grpc_server_keepalive_timeout, and 1 more")
 	if after := objects(); !slices.Equal(after, before) {
 		t.Errorf("the bucket has %v, want %v", after, before)
 	}

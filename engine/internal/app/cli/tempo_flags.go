@@ -31,6 +31,7 @@ func bindTempoFlags(fs *flag.FlagSet, c *config.Config) {
 	fs.BoolVar(&c.Frontend.MCP.Enabled, "query-frontend.mcp-server.enabled", c.Frontend.MCP.Enabled, tempoFlag)
 	fs.IntVar(&c.Memberlist.MessageHistoryBufferBytes, "memberlist.message-history-buffer-bytes", c.Memberlist.MessageHistoryBufferBytes, tempoFlag)
 	fs.Var(fs.Lookup("memberlist.join").Value, "memberlist.host-port", tempoFlag)
+	fs.Bool("config.verify-errors-only", true, tempoFlag) // warnings never fail --config.verify
 	ignore := func(name string) func(string) error {
 		return func(string) error {
 			config.Warn(c, "-"+name+" has no effect: tempod has no such feature")

@@ -1,6 +1,7 @@
 package config
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -62,6 +63,9 @@ func readConfig(path string) ([]byte, error) {
 	}
 	if len(text) > maxConfigSize {
 		return nil, fmt.Errorf("config: %s is larger than %d bytes", path, maxConfigSize)
+	}
+	if bytes.HasPrefix(text, []byte("GET /status/config")) { // the title of Tempo's page becomes a comment
+		text = append([]byte("# "), text...)
 	}
 	return text, nil
 }

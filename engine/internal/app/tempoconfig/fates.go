@@ -25,6 +25,7 @@ const (
 type fate struct {
 	kind, reason string
 	except       string // a value that is not refused
+	isMinor      bool
 }
 
 // fates holds the fate of each key.
@@ -39,6 +40,7 @@ var fates = sync.OnceValue(func() map[string]*fate {
 			names[name] = value
 		case line[0] != ' ':
 			current = new(fate)
+			line, current.isMinor = strings.CutPrefix(line, "minor ")
 			current.kind, current.reason, _ = strings.Cut(line, ": ")
 			current.kind, current.except, _ = strings.Cut(current.kind, " unless ")
 		default:
@@ -112,9 +114,3 @@ func namesBelow(prefix string) (names []string) {
 	slices.Sort(names)
 	return slices.Compact(names)
 }
-
-// unlike is part of each warning about behaviour that is not Tempo's.
-const unlike = ", unlike in Tempo: "
-
-// IsDifference reports whether a warning of [Adapt] says that tempod will behave otherwise than Tempo.
-func IsDifference(warning string) bool { return strings.Contains(warning, unlike) }

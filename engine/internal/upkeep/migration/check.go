@@ -22,6 +22,7 @@ import (
 // Report is the result of Check.
 type Report struct {
 	Findings []string // each needs a decision of the operator
+	Minor    []string // differences in tuning
 	rows     []string // cells separated by tabs
 }
 
@@ -127,6 +128,12 @@ func (r *Report) Write(w io.Writer) error {
 	fmt.Fprintf(table, "\nfindings: %d\n", len(r.Findings))
 	for _, f := range r.Findings {
 		fmt.Fprintln(table, "*", f)
+	}
+	if len(r.Minor) > 0 {
+		fmt.Fprintf(table, "\nminor differences: %d (tempod --config.verify names each key)\n", len(r.Minor))
+	}
+	for _, difference := range r.Minor {
+		fmt.Fprintln(table, "*", difference)
 	}
 	return table.Flush()
 }
