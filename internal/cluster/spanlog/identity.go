@@ -54,7 +54,8 @@ func (c *Client) identify(ctx context.Context, topic kadm.TopicDetail) (string, 
 		ctx, cancel := context.WithTimeout(ctx, 4*bucketTimeout)
 		defer cancel()
 		first.ID = id
-		if first.IsSame, err = c.continues(ctx, topic, named); err == nil {
+		first.IsSame, err = c.continues(ctx, topic, named)
+		if err == nil {
 			err = putJSON(ctx, c.in.Bucket, noteName, first)
 		}
 	}

@@ -43,7 +43,7 @@ func (c *Connection) CheckTokenURLs(cfg client.Config, token string, urls []stri
 	if exposed == "" {
 		return nil
 	}
-	return model.Fail(model.CodeRefused, "", "name an https:// URL with "+flag+", or an http:// URL to accept that",
+	return model.Fail(model.CodeRefused, "", "connect with "+flag+" and https://, or with http:// to accept that",
 		"the token would travel to %s in plain text", exposed)
 }
 

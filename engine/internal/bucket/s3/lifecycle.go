@@ -91,7 +91,8 @@ func (d *lifecycleDocument) RoundTrip(r *http.Request) (*http.Response, error) {
 		return resp, err
 	}
 	defer resp.Body.Close()
-	if d.text, err = io.ReadAll(resp.Body); err != nil {
+	d.text, err = io.ReadAll(resp.Body)
+	if err != nil {
 		return nil, err
 	}
 	resp.Body = io.NopCloser(bytes.NewReader(d.text))
