@@ -99,7 +99,7 @@ func (d *lifecycleDocument) RoundTrip(r *http.Request) (*http.Response, error) {
 	return resp, nil
 }
 
-// Versions says what a bucket does with the objects that are deleted or replaced.
+// Versions describes what a bucket does with the objects that are deleted or replaced.
 type Versions int
 
 // The states of a bucket.
