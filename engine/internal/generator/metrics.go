@@ -65,9 +65,6 @@ var seriesDescs = []seriesMetric{
 	{describe("registry_series_removed_total", "Label sets that were removed."), prometheus.CounterValue, func(s *registry.Stats, _ processor.ServiceGraphStats, _ int) int { return s.Removed }},
 	{describe("registry_series_limited_total", "Updates that went to an overflow series."), prometheus.CounterValue, func(s *registry.Stats, _ processor.ServiceGraphStats, _ int) int { return s.Limited }},
 	{describe("processor_service_graphs_edges", "Requests between services that were recorded."), prometheus.CounterValue, func(_ *registry.Stats, p processor.ServiceGraphStats, _ int) int { return p.Edges }},
-	{describe("processor_service_graphs_expired_edges", "Service graph spans whose matching client or server span "+
-		"did not arrive."), prometheus.CounterValue,
-		func(_ *registry.Stats, p processor.ServiceGraphStats, _ int) int { return p.Expired }},
 	{describe("processor_service_graphs_dropped_spans", "Service graph spans that were dropped because too many spans "+
 		"were waiting for a match."), prometheus.CounterValue,
 		func(_ *registry.Stats, p processor.ServiceGraphStats, _ int) int { return p.Dropped }},
@@ -80,6 +77,8 @@ var (
 	labelDemand     = describe("registry_label_cardinality_demand_estimate", "Estimate of the distinct values of a label.", "label_name")
 	labelLimited    = describe("registry_label_values_limited_total", "Label values that were replaced because the label has too many.", "label_name")
 	activeProcessor = describe("active_processors", "1 for each processor that is on.", "processor")
+	expiredEdges    = describe("processor_service_graphs_expired_edges",
+		"Service graph spans whose matching client or server span did not arrive.", "unmatched_span_kind")
 )
 
 // Describe implements [prometheus.Collector].
@@ -90,6 +89,7 @@ func (c seriesMetrics) Describe(ch chan<- *prometheus.Desc) {
 	ch <- labelDemand
 	ch <- labelLimited
 	ch <- activeProcessor
+	ch <- expiredEdges
 }
 
 // Collect implements [prometheus.Collector].
@@ -104,6 +104,9 @@ func (c seriesMetrics) Collect(ch chan<- prometheus.Metric) {
 		i.mu.Unlock()
 		for _, d := range seriesDescs {
 			ch <- metric.NewConst(d.desc, d.kind, float64(d.value(&s, p, limits.MaxActiveSeries)), i.tenant)
+		}
+		for kind, n := range p.Expired {
+			ch <- metric.NewConst(expiredEdges, prometheus.CounterValue, float64(n), i.tenant, processor.EndKinds[kind])
 		}
 		for _, l := range s.Labels {
 			ch <- metric.NewConst(labelDemand, prometheus.GaugeValue, float64(l.Values), i.tenant, l.Name)

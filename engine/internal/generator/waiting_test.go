@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/ringctl/ringctl/engine/internal/generator/processor"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
@@ -71,4 +72,35 @@ func TestRestartsChangeNoServiceGraph(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestExpiredEdgesNameTheKindOfTheirSpan(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g := open(t, t.TempDir(), nil)
+		var b trace.Builder
+		name := trace.Attr{Key: []byte("service.name"), Value: trace.StringValue([]byte("shop"))}
+		b.SetResource(&trace.Group{Raw: trace.AppendAttr(nil, 1, &name)})
+		b.SetScope(&trace.Group{})
+		now := uint64(time.Now().UnixNano())
+		for i, kind := range []trace.SpanKind{trace.SpanKindServer, trace.SpanKindServer, trace.SpanKindProducer} {
+			b.AddSpan(&trace.Span{TraceID: trace.ID{1, byte(i)}, SpanID: trace.SpanID{2}, ParentID: trace.SpanID{1},
+				Kind: kind, Start: now, End: now})
+		}
+		if err := g.Push(t.Context(), "t", b.Append(nil)); err != nil {
+			t.Fatal(err)
+		}
+		graphs := g.instances()[0].graphs
+		graphs.Tick(time.Now().Add(time.Hour)) // a span waits for two periods
+		graphs.Tick(time.Now().Add(2 * time.Hour))
+		got := map[string]int{}
+		for kind, n := range graphs.Stats().Expired {
+			got[processor.EndKinds[kind]] = n
+		}
+		if got["SPAN_KIND_SERVER"] != 2 || got["SPAN_KIND_PRODUCER"] != 1 || got["SPAN_KIND_CLIENT"] != 0 {
+			t.Errorf("got %v, want two servers and a producer", got)
+		}
+		if err := g.stop(); err != nil {
+			t.Error(err)
+		}
+	})
 }

@@ -44,9 +44,24 @@ type ServiceGraphs struct {
 // ServiceGraphStats counts the outcomes of the spans that [ServiceGraphs] processed.
 type ServiceGraphStats struct {
 	Edges   int // requests recorded
-	Expired int // spans whose counterpart did not come
 	Dropped int // spans that were given up early, because too many waited
 	Waiting int // spans that wait now
+
+	Expired [len(EndKinds)]int // spans whose counterpart did not come, by their index in EndKinds
+}
+
+// EndKinds has the kinds of the spans at the ends of a request.
+var EndKinds = [...]string{"SPAN_KIND_CLIENT", "SPAN_KIND_SERVER", "SPAN_KIND_PRODUCER", "SPAN_KIND_CONSUMER"}
+
+// kind returns the index of the span's kind in [EndKinds].
+func (e *endpoint) kind() (index int) {
+	if e.side == serverSide {
+		index++
+	}
+	if e.messaging {
+		index += 2
+	}
+	return index
 }
 
 // Names of the series of [ServiceGraphs] in the registry.
@@ -421,7 +436,7 @@ func (p *ServiceGraphs) Tick(now time.Time) {
 			p.recordAlone(&e, virtualNode)
 			continue
 		}
-		p.stats.Expired++
+		p.stats.Expired[e.kind()]++
 		p.countAlone(p.unpaired, &e)
 	}
 	for isDue := true; isDue; {
