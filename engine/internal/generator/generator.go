@@ -94,10 +94,10 @@ var ErrStopped = status.Error(codes.Unavailable, "the metrics-generator is stopp
 
 const savedSuffix = ".series"
 
-// tenantOfFile returns the tenant of a file with counters or with waiting spans.
+// tenantOfFile returns the tenant of a file with counters, waiting spans or fingerprints.
 func tenantOfFile(name string) (tenantID string, ok bool) {
 	suffix := filepath.Ext(name)
-	return strings.TrimSuffix(name, suffix), suffix == savedSuffix || suffix == waitingSuffix
+	return strings.TrimSuffix(name, suffix), suffix == savedSuffix || suffix == waitingSuffix || suffix == seenSuffix
 }
 
 func (g *Generator) savedPath(tenantID string) string {
@@ -201,7 +201,7 @@ func (g *Generator) stop() error {
 			i.mu.Lock()
 			i.stopped = true
 			i.mu.Unlock()
-			errs[n] = errors.Join(i.collect(time.Now(), true), i.saveWaiting())
+			errs[n] = errors.Join(i.collect(time.Now(), true), i.saveWaiting(), i.saveSeen())
 			return nil
 		})
 	}

@@ -122,6 +122,7 @@ func TestCountsSurviveRestarts(t *testing.T) {
 			t.Fatalf("after an orderly stop %v spans are counted, want 157", got)
 		}
 		crashed := open(t, dir, w) // never runs on
+		push(t, crashed, first)    // the shutdown has cost the answer
 		push(t, crashed, export(200, 10))
 		if !strings.Contains(scrape(t, crashed), `status_code="STATUS_CODE_UNSET"} 167`) {
 			t.Fatalf("the counters did not continue:\n%s", scrape(t, crashed))

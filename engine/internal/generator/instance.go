@@ -3,13 +3,13 @@ package generator
 import (
 	"cmp"
 	"fmt"
-	"hash/maphash"
 	"maps"
 	"reflect"
 	"slices"
 	"sync"
 	"time"
 
+	"github.com/cespare/xxhash/v2"
 	dto "github.com/prometheus/client_model/go"
 
 	"github.com/ringctl/ringctl/engine/internal/generator/processor"
@@ -60,6 +60,9 @@ func newInstance(g *Generator, tenantID string) *instance {
 	i.registry.Restore(nil)
 	if err := i.restoreWaiting(time.Now()); err != nil {
 		g.log.Error("saved spans are unreadable, the service graph misses their requests", "tenant", tenantID, "err", err)
+	}
+	if err := i.restoreSeen(time.Now()); err != nil {
+		g.log.Error("saved fingerprints are unreadable, a repeated export counts twice", "tenant", tenantID, "err", err)
 	}
 	if len(saved) > 0 {
 		i.sent = time.Now() // restored series are not new
@@ -195,7 +198,7 @@ type counts struct{ bytes, spans, repeated, late int }
 // Resource implements [trace.Visitor].
 func (w *walker) Resource(g *trace.Group) error {
 	w.resource.Read(g.Raw)
-	w.origin = maphash.Bytes(seed, g.Raw)
+	w.origin = xxhash.Sum64(g.Raw)
 	for _, p := range w.i.processors {
 		p.Resource(&w.resource)
 	}

@@ -48,6 +48,8 @@ type scrapers struct {
 	clients map[scraperKey]scraper
 }
 
+var seed = maphash.MakeSeed()
+
 // scrape returns the result of gather, with 0 for the series that are new to the client of a request.
 func (s *scrapers) scrape(
 	r *http.Request, tenantID string, gather func() ([]*dto.MetricFamily, error),

@@ -1,8 +1,10 @@
 package generator
 
 import (
-	"hash/maphash"
+	"math/rand/v2"
 	"time"
+
+	"github.com/cespare/xxhash/v2"
 )
 
 // spanSet remembers the spans of the last minutes, so that a span that is sent twice counts once: a sender repeats an
@@ -20,12 +22,14 @@ const (
 	maxRemembered = 1 << 21
 )
 
-var seed = maphash.MakeSeed()
+// scatter keeps senders from choosing spans that collide in a table. The fingerprints themselves outlast a restart, so
+// they have no secret.
+var scatter = rand.Uint64() | 1
 
 // add reports whether an encoded span is new. resource is a hash of its resource. A repeated export has the same
 // bytes, so that comparing them saves decoding the span.
 func (s *spanSet) add(resource, end uint64, span []byte) bool {
-	h := maphash.Bytes(seed, span) ^ resource
+	h := xxhash.Sum64(span) ^ resource
 	if h == 0 {
 		h = 1
 	}
@@ -62,7 +66,7 @@ func (f *fingerprints) has(h uint64) bool {
 // find returns the slot of h, or the free one where it belongs.
 func (f *fingerprints) find(h uint64) (slot int, found bool) {
 	mask := len(f.slots) - 1
-	for i := int(h) & mask; ; i = (i + 1) & mask {
+	for i := int(h*scatter>>33) & mask; ; i = (i + 1) & mask {
 		if f.slots[i] == h {
 			return i, true
 		}
