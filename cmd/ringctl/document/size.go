@@ -24,6 +24,9 @@ func TraceSize(size *traceapi.Size, l TraceLayout) *render.Document {
 				bytes.Text = "~" + bytes.Text
 			}
 			d.Names = append(d.Names, name)
+			if s.Spans > 0 {
+				name += " (" + humanize.Count(int(s.Spans), "span") + ")"
+			}
 			t.Add(by, bytes, shareCell(float64(s.Bytes)/float64(max(size.Bytes, 1))), s.Estimated, l.fit(name, maxQueryWidth))
 		}
 	}
@@ -31,6 +34,7 @@ func TraceSize(size *traceapi.Size, l TraceLayout) *render.Document {
 	add("other", size.Others)
 	add("service", size.Services)
 	add("span-name", size.SpanNames)
+	add("trace", size.Traces)
 	return d
 }
 

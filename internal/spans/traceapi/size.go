@@ -26,6 +26,8 @@ type Size struct {
 	Others     []SizeShare `json:"others"`
 	Services   []SizeShare `json:"services"`
 	SpanNames  []SizeShare `json:"spanNames"`
+	// Traces names the traces with the most spans.
+	Traces []SizeShare `json:"traces"`
 
 	// Missing names the blocks that could not be read, each with the reason.
 	Missing []string `json:"missing,omitempty"`
@@ -33,11 +35,14 @@ type Size struct {
 
 // SizeShare is an entry of a ranking.
 type SizeShare struct {
-	// Name is an attribute as in TraceQL, a service or a span name. A name in brackets describes other content.
+	// Name is an attribute as in TraceQL, a service, a span name or a trace ID. A name in brackets describes other
+	// content.
 	Name string `json:"name"`
 	// Service is set for a span name.
 	Service string `json:"service,omitempty"`
 	Bytes   int64  `json:"bytes"`
+	// Spans is set for a trace. It includes the copies in blocks that are not merged yet.
+	Spans int64 `json:"spans,omitempty"`
 	// Estimated is false if Bytes is the size of columns that contain nothing else.
 	Estimated bool `json:"estimated"`
 }

@@ -21,10 +21,10 @@ func newTracesSizeCommand(f *cli.Factory) *cobra.Command {
 	o := tracesSizeOptions{Options: Options{Factory: f}, within: searchOptions{since: 7 * 24 * time.Hour}}
 	c := &cobra.Command{
 		Use:   "size",
-		Short: "Rank attributes, services and span names by their stored bytes",
+		Short: "Rank attributes, services, span names and traces by their stored bytes",
 		Long: `Show what takes the space in the bucket of tempod, also in the blocks that Tempo has written there. Every block
 with spans in the range counts as a whole. The rows "attribute" and "other" together divide the size of these blocks,
-and so do the services, and the span names.
+and so do the services, and the span names. The rows "trace" name the traces with the most spans.
 
 The size of an attribute with a column of its own is exact. A ~ marks an estimate: the size of a shared column, divided
 by a sample of the spans.`,

@@ -66,6 +66,7 @@ type rowGroup struct {
 	block         block.ID
 	index         int
 	bytes, weight float64
+	largest       int64 // spans of one trace
 }
 
 // Measure ranks the content of the blocks with spans in a range.
@@ -87,6 +88,7 @@ func Measure(ctx context.Context, b bucket.Bucket, blocks Blocks, r Request) (*t
 		shares: map[columnar.StoredColumn]*division{}}
 	m.measureBlocks(ctx, metas)
 	m.sampleGroups(ctx)
+	size.Traces = m.rankTraces(ctx, r.Limit)
 	interrupted := ctx.Err()
 	if err := listing.Wait(); err != nil {
 		return nil, fmt.Errorf("list the blocks: %w", err)
@@ -95,6 +97,7 @@ func Measure(ctx context.Context, b bucket.Bucket, blocks Blocks, r Request) (*t
 		return nil, interrupted
 	}
 	slices.Sort(m.missing)
+	m.missing = slices.Compact(m.missing)
 	if over := len(m.missing) - maxMissing; over > 0 {
 		m.missing = append(m.missing[:maxMissing], fmt.Sprintf("%d more blocks", over))
 	}
@@ -181,7 +184,7 @@ func (m *measurement) measureBlocks(ctx context.Context, metas []*block.Meta) {
 		var groups []rowGroup
 		for index, s := range source.Segments() {
 			s.(columnar.Measured).StoredBytes(sizes)
-			groups = append(groups, rowGroup{id, index, float64(max(s.Info().Bytes, 1)), weight})
+			groups = append(groups, rowGroup{id, index, float64(max(s.Info().Bytes, 1)), weight, largestTrace(s)})
 		}
 		m.mu.Lock()
 		defer m.mu.Unlock()

@@ -125,6 +125,26 @@ func TestKeepsToTheRangeAndNamesDamagedBlocks(t *testing.T) {
 	}
 }
 
+func TestNamesTheLargestTraceOfSeveralBlocks(t *testing.T) {
+	b, now := new(catalogtest.Bucket), time.Now()
+	runaway := trace.ID{0xab}
+	at := uint64(now.UnixNano())
+	for part := range byte(2) {
+		var spans trace.Builder
+		if err := spans.AddAll(shop(now)); err != nil {
+			t.Fatal(err)
+		}
+		for i := range byte(200) {
+			spans.AddSpan(&trace.Span{TraceID: runaway, SpanID: trace.SpanID{1, part, i}, Start: at, End: at})
+		}
+		catalogtest.UploadOTLP(t, b, "a", now, spans.Append(nil))
+	}
+	got := measure(t, b, Request{Tenant: "a", Limit: 2}).Traces
+	if len(got) != 2 || got[0].Name != runaway.String() || got[0].Spans != 400 || got[0].Bytes == 0 {
+		t.Errorf("got %+v, want two traces, and first %s with 400 spans", got, runaway)
+	}
+}
+
 func TestChosenItemsStandForAll(t *testing.T) {
 	items := []float64{5000}
 	for range 1000 {
