@@ -4280,6 +4280,8 @@ components:
                 type: string
               service:
                 type: string
+              spans:
+                type: integer
             required:
               - name
               - bytes
@@ -4314,6 +4316,8 @@ components:
                 type: string
               service:
                 type: string
+              spans:
+                type: integer
             required:
               - name
               - bytes
@@ -4336,6 +4340,8 @@ components:
                 type: string
               service:
                 type: string
+              spans:
+                type: integer
             required:
               - name
               - bytes
@@ -4356,6 +4362,8 @@ components:
                 type: string
               service:
                 type: string
+              spans:
+                type: integer
             required:
               - name
               - bytes
@@ -4366,6 +4374,28 @@ components:
             - array
         start:
           type: string
+        traces:
+          items:
+            additionalProperties: false
+            properties:
+              bytes:
+                type: integer
+              estimated:
+                type: boolean
+              name:
+                type: string
+              service:
+                type: string
+              spans:
+                type: integer
+            required:
+              - name
+              - bytes
+              - estimated
+            type: object
+          type:
+            - "null"
+            - array
         unlistedBytes:
           type: integer
       required:
@@ -4378,6 +4408,7 @@ components:
         - others
         - services
         - spanNames
+        - traces
       type: object
     SpanLog:
       additionalProperties: false
@@ -4871,6 +4902,8 @@ components:
           type: string
         metrics:
           $ref: '#/components/schemas/tempopb.TraceByIDMetrics'
+        pruneStatus:
+          type: integer
         status:
           enum:
             - COMPLETE

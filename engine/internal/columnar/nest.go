@@ -5,10 +5,9 @@ import (
 	"time"
 )
 
-// PairWindow is the longest time between the starts of a client span and of a server span without a parent id that
-// are one call. Without a bound, only a comparison with all stored spans could tell whether a span is a root, so no
-// summary of an hour could count roots.
-const PairWindow = int64(time.Minute)
+// PairMargin is the time around its range in which a test for roots looks for the client span of a server span without
+// a parent id. The clocks of their hosts may differ, or the request may have waited.
+const PairMargin = 5 * time.Minute
 
 // OTLP span kinds that [Nester] distinguishes.
 const (
@@ -22,8 +21,7 @@ const (
 //   - A span without a parent id is a root: parent -1. A trace may have several.
 //   - A span whose parent is not in the trace is an orphan: parent 0 (unknown). It starts a tree of its own.
 //   - If a client and a server span share an id (Zipkin), the server's parent is the client, and the children of the
-//     id are children of the server. A server without a parent id stays a root, unless a client with its id starts
-//     within [PairWindow] of it.
+//     id are children of the server.
 //   - If several servers share an id, a child belongs to the last one of its own service that precedes it, else to
 //     the first one of its service, else to the first one.
 //   - Of other spans with the same id, the first is the parent of the children.
@@ -38,8 +36,6 @@ type Nester struct {
 	shared            map[uint64]int32      // the client, by id shared with a server
 	servers           map[serverKey][]int32 // ascending; only of ids that several servers share
 	service           func(i int) uint32    // may be nil
-	start             func(i int) int64
-	clientStarts      map[uint64][]int64 // ascending, by id; nil until [Nester.hasNearClient] needs them
 	ids               []uint64
 	left, right, outp []int32
 	n                 int32
@@ -53,13 +49,9 @@ type serverKey struct {
 // Nest numbers one trace. The slices are parallel; it writes left, right and parent.
 //
 // The function service, which may be nil, numbers the service of span i. It is called only in traces in
-// which several servers share an id. The function start returns the start of span i. It is called only in traces in
-// which a server without a parent id shares its id with a client.
-func (n *Nester) Nest(
-	ids, parents []uint64, kinds []uint8, service func(i int) uint32, start func(i int) int64,
-	left, right, parent []int32,
-) {
-	n.service, n.start, n.clientStarts = service, start, nil
+// which several servers share an id.
+func (n *Nester) Nest(ids, parents []uint64, kinds []uint8, service func(i int) uint32, left, right, parent []int32) {
+	n.service = service
 	m := len(ids)
 	n.ids, n.left, n.right, n.outp, n.n = ids, left, right, parent, 0
 	n.index(ids, kinds)
@@ -158,7 +150,7 @@ func (n *Nester) link(parents []uint64, kinds []uint8) {
 
 func (n *Nester) parentOf(i int, parent uint64, kinds []uint8) int32 {
 	if kinds[i] == kindServer && len(n.shared) > 0 {
-		if client, ok := n.shared[n.ids[i]]; ok && (parent != 0 || n.hasNearClient(i, kinds)) {
+		if client, ok := n.shared[n.ids[i]]; ok {
 			return client
 		}
 	}
@@ -175,25 +167,6 @@ func (n *Nester) parentOf(i int, parent uint64, kinds []uint8) int32 {
 		return int32(owner - 1)
 	}
 	return -1
-}
-
-// hasNearClient reports whether a client with the id of span i starts within [PairWindow] of that span.
-func (n *Nester) hasNearClient(i int, kinds []uint8) bool {
-	if n.clientStarts == nil {
-		n.clientStarts = map[uint64][]int64{}
-		for k, id := range n.ids {
-			if _, isShared := n.shared[id]; isShared && kinds[k] == kindClient {
-				n.clientStarts[id] = append(n.clientStarts[id], n.start(k))
-			}
-		}
-		for _, starts := range n.clientStarts {
-			slices.Sort(starts)
-		}
-	}
-	starts, own := n.clientStarts[n.ids[i]], n.start(i)
-	next, _ := slices.BinarySearch(starts, own)
-	isNear := func(earlier, later int64) bool { return uint64(later-earlier) <= uint64(PairWindow) } // cannot overflow
-	return (next > 0 && isNear(starts[next-1], own)) || (next < len(starts) && isNear(own, starts[next]))
 }
 
 // number assigns the intervals of one tree.

@@ -1,7 +1,6 @@
 package columnar
 
 import (
-	"cmp"
 	"fmt"
 	"math/rand"
 	"strings"
@@ -25,22 +24,11 @@ func TestNestScripts(t *testing.T) {
 		"1 2c<1 2s<1 3<2": "1-8/-1 2-7/1 3-6/2 4-5/3",
 		"1 2<1 2<1 3<2":   "1-8/-1 2-5/1 6-7/1 3-4/2", // one id twice: the first has the children
 		"1c 1s 1s":        "1-6/-1 2-3/1 4-5/1",
-
-		// A span starts at the second after the @, or at 0.
-		"1c 1s@60":          "1-4/-1 2-3/1",
-		"1s 1c@60":          "2-3/1 1-4/-1",
-		"1c 1s@61 2<1@62":   "1-2/-1 3-6/-1 4-5/3", // too far apart for one call
-		"1s 1c@61":          "1-2/-1 3-4/-1",
-		"1c 1c@500 1s@530":  "1-4/-1 5-6/-1 2-3/1", // any client may be the near one
-		"1 2c<1 2s<1@90000": "1-6/-1 2-5/1 3-4/2",  // with a parent id, the time does not matter
 	} {
 		var ids, parents []uint64
 		var kinds []uint8
-		var starts []int64
 		for _, w := range strings.Fields(spans) {
 			var id, parent uint64
-			var second int64
-			w, at, _ := strings.Cut(w, "@")
 			own, up, _ := strings.Cut(w, "<")
 			kind := uint8(1)
 			switch own[len(own)-1] {
@@ -52,15 +40,14 @@ func TestNestScripts(t *testing.T) {
 			if up == "" {
 				up = "0"
 			}
-			numbers := strings.TrimRight(own, "cs") + " " + up + " " + cmp.Or(at, "0")
-			if _, err := fmt.Sscan(numbers, &id, &parent, &second); err != nil {
+			numbers := strings.TrimRight(own, "cs") + " " + up
+			if _, err := fmt.Sscan(numbers, &id, &parent); err != nil {
 				t.Fatal(err)
 			}
-			starts = append(starts, second*1e9)
 			ids, parents, kinds = append(ids, id), append(parents, parent), append(kinds, kind)
 		}
 		left, right, parent := make([]int32, len(ids)), make([]int32, len(ids)), make([]int32, len(ids))
-		new(Nester).Nest(ids, parents, kinds, nil, func(i int) int64 { return starts[i] }, left, right, parent)
+		new(Nester).Nest(ids, parents, kinds, nil, left, right, parent)
 		var got []string
 		for i := range ids {
 			got = append(got, fmt.Sprintf("%d-%d/%d", left[i], right[i], parent[i]))
@@ -82,7 +69,7 @@ func TestNestProperties(t *testing.T) {
 			ids[i], parents[i], kinds[i] = uint64(1+r.Intn(m)), uint64(r.Intn(m+3)), uint8(r.Intn(6))
 		}
 		left, right, parent := make([]int32, m), make([]int32, m), make([]int32, m)
-		n.Nest(ids, parents, kinds, nil, func(i int) int64 { return int64(i) * 10e9 }, left, right, parent)
+		n.Nest(ids, parents, kinds, nil, left, right, parent)
 		used := map[int32]bool{}
 		for i := range ids {
 			if left[i] == 0 {

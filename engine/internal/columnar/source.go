@@ -28,7 +28,8 @@ type Segment interface {
 	Info() *Info
 	// Columns appends the typed columns of an attribute or intrinsic (see the Key constants) to dst, without I/O. There
 	// is none if no row has it, and several if its values have several types; a row then has a value in at most one of
-	// them. It finds values in columns of their own as well as in the overflow column.
+	// them. It finds values in columns of their own as well as in the overflow column. If a span repeats a key, they have
+	// its first value; see KeyExtra.
 	//
 	// ScopeSpan and ScopeIntrinsic columns have one entry per row, ScopeTrace columns one per trace (by index in
 	// Traces.IDs). ScopeEvent and ScopeLink columns have a list of values per row and are optional: without them the
@@ -135,6 +136,7 @@ const (
 	KeyScope         = "scope"         // Int as direct codes: entry of Table(ScopeInstrumentation)
 	KeyEvents        = "events"        // Bytes: the span's events fields, each with tag and length; null = none
 	KeyLinks         = "links"         // Bytes: the span's links fields, each with tag and length; null = none
+	KeyExtra         = "extra"         // Bytes: other fields, such as the later values of a repeated key; optional
 	KeyContent       = "content"       // Int: trace.Content in the low 32 bits; optional, null = not stored; see Contents
 	KeyNestedLeft    = "nestedLeft"    // Int as direct codes; optional; see Nest
 	KeyNestedRight   = "nestedRight"   // Int as direct codes; optional

@@ -21,6 +21,7 @@ var flatKeys = [][2]string{
 	{"max_metrics_duration", "read.max_metrics_duration"},
 	{"unsafe_query_hints", "read.unsafe_query_hints"},
 	{"left_pad_trace_ids", "read.left_pad_trace_ids"},
+	{"span_pruning_enabled", "read.span_pruning_enabled"},
 	{"block_retention", "compaction.block_retention"},
 	{"compaction_window", "compaction.compaction_window"},
 	{"compaction_disabled", "compaction.compaction_disabled"},
@@ -51,7 +52,7 @@ var withoutMeaning = []string{"storage", "parquet_dedicated_columns", "metrics_g
 	"read.min_search_duration", "read.min_metrics_duration", "min_search_duration", "min_metrics_duration",
 	"read.max_condition_groups_per_tag_query", "read.metrics_spanonly_fetch", "read.engine_bytes_tracking",
 	"max_condition_groups_per_tag_query", "metrics_spanonly_fetch", "engine_bytes_tracking",
-	"read.span_pruning_enabled", "read.span_pruning_awareness", "span_pruning_enabled", "span_pruning_awareness",
+	"read.span_pruning_awareness", "span_pruning_awareness",
 	"max_search_bytes_per_trace", "search_tags_allow_list"}
 
 // adapt gives the keys of an entry of Tempo their current names, and removes and returns those without a meaning here.

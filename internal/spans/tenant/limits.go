@@ -71,6 +71,9 @@ type Read struct {
 	MaxQueryBytes int64 `yaml:"max_query_bytes"`
 	// LeftPadTraceIDs keeps leading zeros in the trace ids of search results.
 	LeftPadTraceIDs bool `yaml:"left_pad_trace_ids"`
+	// SpanPruning prunes the trace of a lookup that has no parameter span_pruning. If it is not set, the
+	// query-frontend's span_pruning_enabled_by_default applies.
+	SpanPruning Switch `yaml:"span_pruning_enabled,omitempty"`
 	// AllowPartialResults returns results that lack data instead of an error, although Grafana shows them as complete.
 	AllowPartialResults bool `yaml:"allow_partial_results"`
 	// BlockedQueries refuses the queries that match one of its entries.

@@ -987,7 +987,7 @@ keys:
         metrics_spanonly_fetch: any
         query_budget: {burst: any, mode: any, rate: any}
         span_pruning_awareness: any
-        span_pruning_enabled: any
+        span_pruning_enabled: switch
         unsafe_query_hints: switch
       storage: {parquet_dedicated_columns: any}
     enable_legacy_overrides: any
@@ -1082,7 +1082,7 @@ keys:
     per_tenant_override_period: duration
     search_tags_allow_list: any
     span_pruning_awareness: any
-    span_pruning_enabled: any
+    span_pruning_enabled: switch
     unsafe_query_hints: switch
     user_configurable_overrides:
       api: {check_for_conflicting_runtime_overrides: switch}
@@ -1253,7 +1253,7 @@ keys:
       timeout: any
     skip_ast_transformations: any
     tolerate_failed_blocks: any
-    trace_by_id: {blocks_per_shard: any, concurrent_shards: any, duration_slo: duration, external_enabled: any, hedge_requests_at: any, hedge_requests_up_to: any, query_shards: any, span_pruning_enabled: any, span_pruning_enabled_by_default: any, throughput_bytes_slo: number}
+    trace_by_id: {blocks_per_shard: any, concurrent_shards: any, duration_slo: duration, external_enabled: any, hedge_requests_at: any, hedge_requests_up_to: any, query_shards: any, span_pruning_enabled: any, span_pruning_enabled_by_default: switch, throughput_bytes_slo: number}
     url_deny_list: is not supported; block these URLs in a gateway
     weights: {max_regex_conditions: any, max_traceql_conditions: any, request_with_weights: any, retry_with_weights: any}
   ring_admin: {audit_file: any, client_certificates: switch, downscale_without_credential: switch, journal_retention: duration, redaction_without_credential: switch, token_file: any}

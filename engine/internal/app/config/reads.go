@@ -38,7 +38,8 @@ type SLOConfig struct {
 func SLOs(c *Config) map[string]SLOConfig {
 	f := &c.Frontend
 	return map[string]SLOConfig{
-		"search": f.Search.SLOConfig, "metadata": f.Search.Metadata, "metrics": f.Metrics, "traces": f.TraceByID,
+		"search": f.Search.SLOConfig, "metadata": f.Search.Metadata, "metrics": f.Metrics,
+		"traces": f.TraceByID.SLOConfig,
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/engine/internal/query/eval"
 	"github.com/ringctl/ringctl/engine/internal/query/internal/planner"
 	"github.com/ringctl/ringctl/engine/internal/support/budget"
 	"github.com/ringctl/ringctl/internal/spans/trace"
@@ -29,6 +30,9 @@ func NewCandidates(p *traceql.Pipeline) (*Candidates, error) {
 	screen, err := planner.NewScreen(p)
 	return &Candidates{*filter, screen}, err
 }
+
+// RequireMatchWithin adds the condition that a matching span overlaps a window.
+func (c *Candidates) RequireMatchWithin(w eval.Window) { c.filter.Window = w }
 
 // TimedTrace is a matching trace with its first start and its last end, in Unix ns.
 type TimedTrace struct {
@@ -107,7 +111,7 @@ func (c *divider) chooseNewest(ctx context.Context, d *division, limit int) (sam
 		inRange = inRange[:at]
 	}
 	err = c.Run(1, func(int) (err error) { // a runner turns panics into errors
-		sample, err = c.Candidates.filter.Newest(ctx, inRange, limit, planner.Window{Start: c.Start, End: c.End})
+		sample, err = c.Candidates.filter.Newest(ctx, inRange, limit, eval.Window{Start: c.Start, End: c.End})
 		sample.RuledOut = append(sample.RuledOut, make([]bool, len(d.segments)-len(inRange))...)
 		if err != nil || sample.IDs == nil {
 			return err

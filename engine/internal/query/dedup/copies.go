@@ -75,14 +75,14 @@ type partOverlap struct {
 func findOverlap(ctx context.Context, parts []segmentTraces, needs readplan.Needs, run Runner) (*overlap, error) {
 	o := &overlap{parts: make([]partOverlap, len(parts))}
 	left := slices.Clone(parts)
-	var needed []uint32
+	var needed []uint32 // the parts of the current trace that have more than copies
+	isPaired := false
 	expectsCopies := compareSizes(parts).suggestCopies()
 	if expectsCopies {
 		needs = withContents(needs)
 	}
 	c := comparer{run, &needs, budget.FromContext(ctx), expectsCopies}
 	err := c.each(ctx, parts, func(t *comparedTrace) {
-		needed = needed[:0]
 		for from, to := 0, 0; from < len(t.spans); from = to {
 			part := t.spans[from].part
 			for to < len(t.spans) && t.spans[to].part == part {
@@ -92,10 +92,20 @@ func findOverlap(ctx context.Context, parts []segmentTraces, needs readplan.Need
 				needed = append(needed, part)
 			}
 		}
+		isPaired = isPaired || (len(needed) > 1 && t.hasPair())
+		if t.continues {
+			return
+		}
+		defer func() {
+			needed = needed[:0]
+			isPaired = false
+		}()
+		slices.Sort(needed)
+		needed = slices.Compact(needed)
 		if len(needed) < 2 {
 			return
 		}
-		if t.hasPair() {
+		if isPaired {
 			o.paired = append(o.paired, t.index)
 		}
 		for _, part := range needed {

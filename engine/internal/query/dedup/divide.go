@@ -141,6 +141,9 @@ func (c *divider) listSegments(
 			segments = append(segments, p)
 		}
 	}
+	if len(segments) == 0 { // there is no trace to complete
+		return nil
+	}
 	if c.blocksFirst() {
 		recentBlocksFirst(segments)
 	}

@@ -3,6 +3,7 @@ package dedup
 import (
 	"context"
 	"fmt"
+	"math"
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/internal/columnar"
@@ -56,7 +57,7 @@ type comparer struct {
 }
 
 // each calls visit with every trace of the parts, by ascending index. The trace is valid until visit returns, which
-// may mask its rows.
+// may mask its rows. A large trace takes several calls in a row; see [comparedTrace.continues].
 func (c comparer) each(ctx context.Context, parts []segmentTraces, visit func(*comparedTrace)) error {
 	memory := c.memory.Part()
 	defer memory.Release()
@@ -64,31 +65,61 @@ func (c comparer) each(ctx context.Context, parts []segmentTraces, visit func(*c
 	for most > minBatchSpans && !memory.HasRoom(4*sizeShared*int64(most)) {
 		most /= 2
 	}
-	var (
-		t     comparedTrace
-		spans []placedSpan
-	)
+	run := comparerRun{comparer: c, batch: memory, visit: visit}
 	for queue := newPartQueue(parts); len(queue.order) > 0; {
-		b := queue.next(most)
-		n := b.bounds[len(b.indexes)]
-		if err := memory.Set(sizeShared * int64(n)); err != nil {
-			return err
+		var err error
+		if large, spans := queue.takeLarge(max(most, LargeTrace)); large != nil {
+			err = run.compareInShares(ctx, large, spans/most+1)
+		} else {
+			err = run.compare(ctx, queue.next(most))
 		}
-		spans = slices.Grow(spans[:0], n)
-		b.spans = spans[:n]
-		if err := c.read(ctx, b); err != nil {
+		if err != nil {
 			return err
-		}
-		for i, index := range b.indexes {
-			if i&255 == 0 && ctx.Err() != nil {
-				return ctx.Err()
-			}
-			_, t.changedIDs = slices.BinarySearch(b.changedIDs, index)
-			t.compare(index, b.trace(i))
-			visit(&t)
 		}
 	}
 	return nil
+}
+
+// comparerRun holds the memory that the batches of [comparer.each] reuse.
+type comparerRun struct {
+	comparer
+	batch *budget.Budget
+	visit func(*comparedTrace)
+	trace comparedTrace
+	spans []placedSpan
+}
+
+func (r *comparerRun) compare(ctx context.Context, b *spanBatch) error {
+	n := b.bounds[len(b.indexes)]
+	if err := r.batch.Set(sizeShared * int64(n)); err != nil {
+		return err
+	}
+	r.spans = slices.Grow(r.spans[:0], n)
+	b.spans = r.spans[:n]
+	if err := r.read(ctx, b); err != nil {
+		return err
+	}
+	for i, index := range b.indexes {
+		if i&255 == 0 && ctx.Err() != nil {
+			return ctx.Err()
+		}
+		_, r.trace.changedIDs = slices.BinarySearch(b.changedIDs, index)
+		r.trace.compare(index, b.trace(i))
+		r.visit(&r.trace)
+	}
+	return nil
+}
+
+// compareInShares compares the spans of one trace in about n batches.
+func (r *comparerRun) compareInShares(ctx context.Context, parts []segmentTraces, n int) error {
+	memory := r.memory.Part()
+	defer memory.Release()
+	shares, err := newSpanShares(budget.NewContext(ctx, memory), parts, n)
+	for k := 0; err == nil && k < shares.n; k++ {
+		r.trace.continues = k+1 < shares.n
+		err = r.compare(ctx, newPartQueue(shares.share(k)).next(math.MaxInt))
+	}
+	return err
 }
 
 // partQueue holds the parts of the traces that are yet to be compared.
@@ -109,7 +140,8 @@ func newPartQueue(parts []segmentTraces) *partQueue {
 	return q
 }
 
-// next removes whole traces until they have a number of spans, and returns their places in a batch.
+// next removes whole traces until they have a number of spans, and returns their places in a batch. It stops before a
+// trace that [partQueue.takeLarge] would take.
 func (q *partQueue) next(spans int) *spanBatch {
 	b := &spanBatch{parts: slices.Clone(q.left), starts: make([][]int, len(q.left))}
 	var rows []uint32
@@ -117,7 +149,7 @@ func (q *partQueue) next(spans int) *spanBatch {
 	for last := -1; len(q.order) > 0; q.order = q.order[1:] {
 		index, part := int(q.order[0]>>32), uint32(q.order[0])
 		if index != last {
-			if n >= spans {
+			if _, size := q.peek(); n >= spans || size > max(spans, LargeTrace) {
 				break
 			}
 			b.indexes, b.bounds, last = append(b.indexes, index), append(b.bounds, n), index

@@ -19,14 +19,17 @@ type place struct {
 	trace   sharedTrace
 }
 
-// joinedUnits divides the wanted shared traces into units. Traces of the same segments go together.
+// joinedUnits divides the wanted shared traces into units. Traces of the same segments go together, and
+// a large trace is alone.
 func joinedUnits(ctx context.Context, segments []*segment, wanted columnar.Bitmap, sharedTraces int) ([]*Unit, error) {
 	var places []place
 	lastSegment := make([]int32, sharedTraces)
+	spans := make([]int, sharedTraces)
 	for i, p := range segments {
 		for _, t := range p.shared {
 			if wanted.Has(uint32(t.Index)) {
 				places, lastSegment[t.Index] = append(places, place{i, t}), int32(i)
+				spans[t.Index] += p.rowsOf(t)
 			}
 		}
 	}
@@ -43,6 +46,7 @@ func joinedUnits(ctx context.Context, segments []*segment, wanted columnar.Bitma
 		if i+1 < len(places) {
 			next := places[i+1].trace.Index
 			full := rows >= maxJoined || len(parts) >= maxJoinedParts && lastSegment[next] != lastSegment[x.trace.Index]
+			full = full || spans[next] > LargeTrace
 			if next == x.trace.Index || !full {
 				continue
 			}

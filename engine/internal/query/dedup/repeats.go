@@ -17,6 +17,7 @@ type comparedTrace struct {
 	table     spanTable
 
 	changedIDs bool // see [spanBatch]
+	continues  bool // the next visit has further spans of this trace, with other ids
 }
 
 func (t *comparedTrace) compare(index int, spans []placedSpan) {

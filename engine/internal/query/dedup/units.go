@@ -135,6 +135,9 @@ func (o *Options) SetUse(u planner.TraceUse) {
 	o.JoinTraces, o.OnlyRoots = u != planner.TraceUse{}, !u.Joined
 	o.RootNames, o.TraceTimes, o.NoRootTest = u.RootNames, u.Times, !u.RootTest
 	o.Margin = u.Margin()
+	if u.JoinsSpans() {
+		o.Margin = planner.AnyTime
+	}
 }
 
 // Widen adds a margin to both ends of a time range in Unix ns. A bound of 0 is open.

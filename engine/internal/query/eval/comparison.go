@@ -19,9 +19,10 @@ type comparison struct {
 // comparisonState holds what is known about a comparison on a segment before data pages are read.
 type comparisonState struct {
 	span  *ColumnSet
-	sets  []*codeSet // matching codes by column; nil: no dictionary; empty: nothing matches
-	table *codeSet   // matching entries of the resource or scope table
-	zero  bool       // no row can match
+	sets  []*codeSet   // matching codes by column; nil: no dictionary; empty: nothing matches
+	table *codeSet     // matching entries of the resource or scope table
+	later *laterValues // nil unless some span repeats the attribute
+	zero  bool         // no row can match
 	share float64
 }
 
@@ -38,11 +39,16 @@ func newComparison(a *traceql.Attr, op traceql.Op, lit traceql.Static) (Conditio
 	if err != nil {
 		return nil, err
 	}
-	return withRecall(&comparison{attr: a, matcher: m, text: a.String() + op.String() + lit.String()}, lit.Type), nil
+	return withOtherName(&comparison{attr: a}, func(a *traceql.Attr) Condition {
+		return withRecall(&comparison{attr: a, matcher: m, text: a.String() + op.String() + lit.String()}, lit.Type)
+	}), nil
 }
 
 func newExists(a *traceql.Attr, op traceql.Op) Condition {
-	return withRecall(&comparison{attr: a, absent: op == traceql.OpEq, text: a.String() + op.String()}, traceql.TypeNil)
+	absent := op == traceql.OpEq
+	return withOtherName(&comparison{attr: a, absent: absent}, func(a *traceql.Attr) Condition {
+		return withRecall(&comparison{attr: a, absent: absent, text: a.String() + op.String()}, traceql.TypeNil)
+	})
 }
 
 // strategy is a way to evaluate a comparison.
@@ -176,6 +182,10 @@ func (l *comparison) prepareSpan(s *Scan, st *comparisonState) error {
 		return nil
 	}
 	st.zero, st.share = true, 0
+	if l.attr.Intrinsic == traceql.NotIntrinsic && s.repeats[l.attr.Name] != nil { // reading st.span has found them
+		st.later = s.repeats[l.attr.Name]
+		st.zero = false
+	}
 	rows := float64(max(1, s.Len))
 	for i, c := range st.span.Columns {
 		stats := c.Stats()

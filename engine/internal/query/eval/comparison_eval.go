@@ -69,6 +69,9 @@ func (l *comparison) evalSpan(s *Scan, st *comparisonState, within, out columnar
 			return err
 		}
 	}
+	if st.later != nil {
+		return l.evalEarlier(s, st.later, within, out)
+	}
 	return nil
 }
 
@@ -89,7 +92,7 @@ func (l *comparison) evalExists(s *Scan, st *comparisonState, within, out column
 
 // evalBoth compares the span attribute where there is one, and the resource attribute elsewhere.
 func (l *comparison) evalBoth(s *Scan, st *comparisonState, within, out columnar.Bitmap) error {
-	if len(st.span.Columns) == 0 {
+	if len(st.span.Columns) == 0 && st.later == nil {
 		return s.selectTable(s.TableScope(l.attr), st.table, within, out)
 	}
 	if l.matcher != nil {

@@ -107,14 +107,14 @@ func (l *Groups) Of(row uint32) uint32 {
 	return uint32(g)
 }
 
-// Labels returns the labels of a group.
+// Labels returns the labels of a group. Long values are shortened.
 func (l *Groups) Labels(group uint32) []Attribute {
 	if int(group) >= len(l.groups) {
 		return nil
 	}
 	out := make([]Attribute, len(l.Columns))
 	for i, n := range l.groups[group] {
-		out[i] = Attribute{l.Columns[i].Name, l.Columns[i].Values[n].OwnedAttribute()}
+		out[i] = Attribute{l.Columns[i].Name, label(l.Columns[i].Values[n])}
 	}
 	return out
 }
@@ -201,10 +201,12 @@ func dictLabels(v *columnar.Vector, typ columnar.Type, nullIsEmpty bool) GroupCo
 func (s *Scan) numberRows(f traceql.Field, rows columnar.Bitmap) (GroupColumn, error) {
 	c := GroupColumn{Codes: make([]uint32, s.Len)}
 	n := valueNumbers{}
+	a, isAttr := f.(*traceql.Attr)
+	n.keepsWhole = isAttr && a.Intrinsic == traceql.Name // summaries store these values, and conditions test them
 	err := s.InBatches(rows, attrsOf(f), func(part columnar.Bitmap) error {
 		get, err := s.elementGetter(f, part)
 		column := soleColumn{Vector: new(columnar.Vector)}
-		if a, ok := f.(*traceql.Attr); ok && err == nil {
+		if isAttr && err == nil {
 			column, err = s.soleColumn(a, part)
 		}
 		if err != nil {
@@ -250,11 +252,16 @@ func (s *Scan) numberOf(n *valueNumbers, c *GroupColumn, v Value) (uint32, error
 type valueNumbers struct {
 	seen map[string]uint32
 	key  []byte
+	// keepsWhole is set if the values are needed for more than labels, which show only the beginning of a long text.
+	keepsWhole bool
 }
 
 func (n *valueNumbers) of(c *GroupColumn, v Value) uint32 {
 	if n.seen == nil {
 		n.seen = make(map[string]uint32)
+	}
+	if !n.keepsWhole {
+		v.Text = Shorten(v.Text)
 	}
 	n.key = v.appendKey(n.key[:0])
 	i, ok := n.seen[string(n.key)]

@@ -1,7 +1,6 @@
 package eval
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/internal/columnar"
@@ -28,7 +27,11 @@ func (s *Scan) nestedSets(within columnar.Bitmap, parts int) (*nestedSet, error)
 	if s.nested != nil {
 		return s.nested, nil
 	}
-	if len(s.Columns(columnar.ScopeIntrinsic, columnar.KeyNestedLeft).Columns) == 0 {
+	isStored, err := s.hasStoredTrees()
+	if err != nil {
+		return nil, err
+	}
+	if !isStored {
 		n, err := s.computeNested(within)
 		if within == nil {
 			s.nested = n
@@ -89,8 +92,6 @@ func (s *Scan) computeNested(within columnar.Bitmap) (*nestedSet, error) {
 	var rows []uint32
 	services := rowServices{s: s, within: all}
 	service := func(k int) uint32 { return services.of(rows[k]) }
-	starts := rowStarts{s: s, within: all}
-	start := func(k int) int64 { return starts.of(rows[k]) }
 	for i, ok := traces.Next(0); ok; i, ok = traces.Next(i + 1) {
 		if err := s.Step(); err != nil {
 			return nil, err
@@ -104,30 +105,12 @@ func (s *Scan) computeNested(within columnar.Bitmap) (*nestedSet, error) {
 		}
 		m := len(rows)
 		left, right, up = slices.Grow(left[:0], m)[:m], slices.Grow(right[:0], m)[:m], slices.Grow(up[:0], m)[:m]
-		nest.Nest(ids, parents, kinds, service, start, left, right, up)
+		nest.Nest(ids, parents, kinds, service, left, right, up)
 		for k, row := range rows {
 			n.left[row], n.right[row], n.parent[row] = uint32(left[k]), uint32(right[k]), uint32(up[k])
 		}
 	}
-	return n, cmp.Or(services.err, starts.err)
-}
-
-// rowStarts returns the starts of rows. It reads them on first use, because few traces need them.
-type rowStarts struct {
-	s      *Scan
-	within columnar.Bitmap
-	starts *columnar.Vector
-	err    error
-}
-
-func (r *rowStarts) of(row uint32) int64 {
-	if r.starts == nil && r.err == nil {
-		r.starts, r.err = r.s.Intrinsic(columnar.KeyStart, r.within)
-	}
-	if r.err != nil {
-		return 0
-	}
-	return r.starts.Int(row)
+	return n, services.err
 }
 
 // rowServices numbers the services of rows. It reads them on first use, because few traces need them.

@@ -196,7 +196,9 @@ func (g groupStage) Run(s *Scan, in Spansets) (Spansets, error) {
 			n := col.Number[col.Codes[row]]
 			if size := counts[n]; size > 0 {
 				if shown[n] == nil {
-					shown[n] = []Attribute{{g.label, col.Values[n].OwnedAttribute()}}
+					v := col.Values[n]
+					v.Text = Shorten(v.Text)
+					shown[n] = []Attribute{{g.label, v.OwnedAttribute()}}
 				}
 				set := Spanset{Trace: t, Rows: free[:0:size], Attrs: shown[n]}
 				if len(attrs) > 0 {

@@ -48,6 +48,9 @@ type Scan struct {
 	bitmapsUsed int // number of bitmaps in use
 
 	nearHidden bool
+
+	repeats        map[string]*laterValues // see repeatedKeys
+	hasReadRepeats bool
 }
 
 type ColumnKey struct {
@@ -126,6 +129,8 @@ func (s *Scan) End() {
 	s.free = slices.DeleteFunc(s.free, isLarge)
 	clear(s.cols)
 	clear(s.comparisons)
+	s.repeats = nil
+	s.hasReadRepeats = false
 }
 
 // Begin starts the scan of a segment. live selects the rows that count; nil selects all.
@@ -200,12 +205,18 @@ func (s *Scan) Step() error {
 	return s.Context.Err()
 }
 
+// Columns returns the columns of a key. If a span repeats an attribute, they have its last value.
 func (s *Scan) Columns(scope columnar.Scope, key string) *ColumnSet {
 	k := ColumnKey{scope, key}
 	if c, ok := s.cols[k]; ok {
 		return c
 	}
-	c := &ColumnSet{Columns: s.seg.Columns(nil, scope, key)}
+	c := new(ColumnSet)
+	if scope == columnar.ScopeSpan {
+		c.Columns = s.spanColumns(key)
+	} else {
+		c.Columns = s.seg.Columns(nil, scope, key)
+	}
 	c.reads = make([]columnRead, len(c.Columns))
 	s.cols[k] = c
 	return c

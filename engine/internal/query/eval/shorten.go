@@ -22,6 +22,14 @@ func Shorten(text []byte) []byte {
 	return Abbreviate(trace.StringValue(text), shownStart)
 }
 
+// label returns a value as the label of a series, with memory of its own.
+func label(v Value) trace.Value {
+	if a := v.Attribute(); len(a.Bytes) > MaxShown {
+		return trace.StringValue(Abbreviate(a, shownStart))
+	}
+	return v.OwnedAttribute()
+}
+
 // Abbreviate returns the first n bytes of a longer string, its size, and a hash that keeps different values apart. For
 // other values, it leaves out the first bytes.
 func Abbreviate(v trace.Value, n int) []byte {

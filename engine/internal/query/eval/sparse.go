@@ -1,6 +1,7 @@
 package eval
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/internal/columnar"
@@ -24,9 +25,11 @@ func (s *Scan) Overflow() (list columnar.Overflower, columnKeys []string) {
 	if ok {
 		columnKeys, ok = list.ColumnKeys(nil)
 	}
-	if !ok {
+	repeats, err := s.repeatedKeys()
+	if !ok || err != nil { // the columns report the error
 		return nil, nil
 	}
+	columnKeys = slices.AppendSeq(columnKeys, maps.Keys(repeats)) // the list has only their first values
 	slices.Sort(columnKeys)
 	return list, slices.Compact(columnKeys)
 }

@@ -167,6 +167,10 @@ func runUnits[R any](ctx context.Context, units []*dedup.Unit, threads int, s st
 	add := func(u *dedup.Unit, part *R, err error, memory int64) {
 		mu.Lock()
 		defer mu.Unlock()
+		if u.IsTooLarge(err) {
+			s.failed(u.TooLarge())
+			return
+		}
 		gate.largest = max(gate.largest, memory)
 		if err == nil && fatal == nil {
 			err = cmp.Or(s.merge(part), merged.Set(s.size()))

@@ -2,7 +2,6 @@ package metrics
 
 import (
 	"encoding/binary"
-	"math"
 	"slices"
 	"sort"
 
@@ -118,12 +117,12 @@ func (x *extractor) readRows(p *Plan, rows columnar.Bitmap, clip bool) (*extract
 	if err != nil {
 		return nil, err
 	}
-	at, n := indexer{v: p.v, lo: math.MaxInt64}, rows.Count()
+	n := rows.Count()
 	out, starts := &extract{rows: make([]uint32, 0, n), starts: make([]int64, 0, n)}, start.Cursor()
 	x.within = s.Bitmap()
 	err = s.EachRow(rows, x.within, func(row uint32) bool {
 		t := starts.Int(row)
-		if clip && at.of(t) < 0 {
+		if clip && !p.isCompared(t) {
 			return false
 		}
 		out.rows, out.starts = append(out.rows, row), append(out.starts, t)

@@ -50,7 +50,7 @@ func (r *comparedRows) set(p *Plan, x *extract, selected columnar.Bitmap) {
 	r.all = r.all[:0]
 	for i, t := range x.starts {
 		row := comparedRow{weight: 1, side: outside}
-		if since := uint64(t) - uint64(p.v.start) - 1; t > p.v.start && since/uint64(p.v.step) < uint64(p.v.n) {
+		if since := uint64(t) - uint64(p.v.start) - 1; p.isCompared(t) {
 			row.step, row.side = uint32(since/uint64(p.v.step)), 0
 			if selected.Has(x.rows[i]) && (c.end == 0 || (t >= c.start && t <= c.end)) {
 				row.side = 1

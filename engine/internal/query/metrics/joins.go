@@ -10,8 +10,19 @@ import (
 // JoinsSpans reports whether a query, with or without a metrics function, gives other results for the parts of a trace
 // than for the whole trace. Unlike [traceql.Query.NeedsWholeTraces], it is false for a mere test for root spans.
 func JoinsSpans(q *traceql.Query) bool {
+	return traceUseOf(q).JoinsSpans()
+}
+
+// TestsWholeTraces is [JoinsSpans] for what the text of a query names. So it leaves out the names of the root, which
+// compare() lists among all other attributes.
+func TestsWholeTraces(q *traceql.Query) bool {
 	use := traceUseOf(q)
-	return use.Joined || use.RootNames || use.Times
+	if m, ok := q.Metric.(*traceql.MetricPipe); ok && m.Func == traceql.Compare {
+		use = planner.TraceUse{}
+		use.AddStages(m.Selection)
+		use.AddStages(m.Pipeline.Stages...)
+	}
+	return use.JoinsSpans()
 }
 
 // Margin returns the time around the range in which the request reads further spans of its traces. It is 0 if the parts

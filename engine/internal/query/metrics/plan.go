@@ -183,6 +183,15 @@ func (p *Plan) KeepsPoints() bool {
 	return plain && p.functions[0].comparison == nil
 }
 
+// Compares reports whether the query is compare().
+func (p *Plan) Compares() bool { return p.comparison() != nil }
+
+// isCompared reports whether compare() counts a span with a start. It keeps to the range of the request, although its
+// steps reach further: Traces Drilldown adds up all steps, and shows the sum as that of the selected range.
+func (p *Plan) isCompared(start int64) bool {
+	return start > p.v.start && start >= p.req.Start && start <= p.req.End
+}
+
 // Range returns the time range of the spans that count: that of the request, extended to whole steps.
 func (p *Plan) Range() (start, end int64) { return p.v.start, p.v.stamp(p.v.n - 1) }
 

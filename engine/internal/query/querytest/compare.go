@@ -62,7 +62,7 @@ type comparedAttr [2]map[any]*comparedValue
 
 // compare counts every value of every attribute, and the spans of each side.
 func (t *Reference) compare(
-	m *traceql.MetricPipe, got *metrics.SeriesSet, end int64,
+	m *traceql.MetricPipe, got *metrics.SeriesSet, start, end int64,
 ) (attrs map[string]comparedAttr, spans [2]float64, err error) {
 	attrs = map[string]comparedAttr{}
 	e, selection := newEvaluation(m.Pipeline), &traceql.Pipeline{Stages: []traceql.Stage{m.Selection}}
@@ -77,7 +77,7 @@ func (t *Reference) compare(
 		}
 		for _, s := range tr.spans {
 			has := func(st set) bool { return slices.Contains(st.spans, s) }
-			if !slices.ContainsFunc(all, has) || s.start <= got.Start || s.start > end {
+			if !slices.ContainsFunc(all, has) || s.start <= got.Start || s.start < start || s.start > end {
 				continue
 			}
 			side := 0
@@ -163,8 +163,7 @@ func (t *Reference) CheckCompare(tb testing.TB, sources []columnar.Source, req m
 	got, err := plan.Series(tb.Context(), result)
 	must(err)
 	m := q.Metric.(*traceql.MetricPipe)
-	_, end := plan.Range()
-	attrs, spans, err := t.compare(m, got, end)
+	attrs, spans, err := t.compare(m, got, req.Start, req.End)
 	must(err)
 
 	groups := map[string][]metrics.Series{} // by attribute and side

@@ -5,9 +5,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"reflect"
-	"slices"
 	"sort"
-	"time"
 
 	"github.com/ringctl/ringctl/internal/spans/trace"
 )
@@ -28,7 +26,8 @@ type span struct {
 	kind         kind
 	status       status
 	name, msg    string
-	attrs        map[string]any
+	attrs        map[string]any   // the last value of each key
+	values       map[string][]any // all of them
 	res, scope   map[string]any
 	scopeName    string
 	scopeVersion string
@@ -91,10 +90,21 @@ func (l *loader) Span(raw []byte) error {
 	x := &span{
 		trace: t, id: binary.BigEndian.Uint64(s.SpanID[:]), parentID: binary.BigEndian.Uint64(s.ParentID[:]),
 		start: int64(s.Start), dur: int64(s.End) - int64(s.Start), kind: kind(s.Kind), status: status(s.StatusCode),
-		name: string(s.Name), msg: string(s.StatusMessage), attrs: attrMap(s.Attrs), res: l.res, scope: l.scope,
+		name: string(s.Name), msg: string(s.StatusMessage), res: l.res, scope: l.scope,
 		scopeName: l.name, scopeVersion: l.vers, traceState: string(s.TraceState),
 	}
 	x.dur = max(x.dur, 0)
+	x.attrs = map[string]any{}
+	x.values = map[string][]any{}
+	for i := range s.Attrs {
+		key := string(s.Attrs[i].Key)
+		v := plain(&s.Attrs[i].Value)
+		delete(x.attrs, key)
+		if v != nil {
+			x.attrs[key] = v
+			x.values[key] = append(x.values[key], v)
+		}
+	}
 	for e, err := range trace.EachEvent(s.Events) {
 		if err != nil {
 			return err
@@ -206,10 +216,7 @@ func (t *traceModel) tree() {
 }
 
 func (t *traceModel) parentOf(s *span) *span {
-	isNearClient := func(c *span) bool {
-		return c.id == s.id && c.kind == 3 && max(c.start-s.start, s.start-c.start) <= int64(time.Minute)
-	}
-	if s.kind == 2 && (s.parentID != 0 || slices.ContainsFunc(t.spans, isNearClient)) {
+	if s.kind == 2 {
 		for _, c := range t.spans {
 			if c != s && c.id == s.id && c.kind == 3 {
 				return c

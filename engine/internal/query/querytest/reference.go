@@ -184,7 +184,7 @@ func filter(f *traceql.Filter, spans []*span) []*span {
 	}
 	var out []*span
 	for _, s := range spans {
-		if truth(eval(f.Expr, s)) {
+		if passes(f.Expr, s) {
 			out = append(out, s)
 		}
 	}
@@ -388,6 +388,47 @@ func eval(f traceql.Field, s *span) any {
 		return binary2(f, l, r)
 	}
 	return nil
+}
+
+// passes reports whether a span passes a filter. A comparison with a constant may match any value of a repeated key.
+func passes(f traceql.Field, s *span) bool {
+	tested := f
+	switch f := f.(type) {
+	case *traceql.Unary:
+		if inner, ok := f.Expr.(*traceql.Binary); ok && f.Op == traceql.OpNot && !inner.Op.Arithmetic() {
+			return !passes(inner, s)
+		}
+		tested = f.Expr
+	case *traceql.Binary:
+		_, isLeftConstant := f.Left.(*traceql.Lit)
+		_, isRightConstant := f.Right.(*traceql.Lit)
+		switch {
+		case f.Op == traceql.OpAnd:
+			return passes(f.Left, s) && passes(f.Right, s)
+		case f.Op == traceql.OpOr:
+			return passes(f.Left, s) || passes(f.Right, s)
+		case isNilLit(f.Left) || isNilLit(f.Right):
+		case isRightConstant:
+			tested = f.Left
+		case isLeftConstant:
+			tested = f.Right
+		}
+	}
+	if a, ok := tested.(*traceql.Attr); ok && isSpanAttr(a) {
+		for _, v := range s.values[a.Name] {
+			earlier := *s
+			earlier.attrs = map[string]any{a.Name: v}
+			if truth(eval(f, &earlier)) {
+				return true
+			}
+		}
+	}
+	return truth(eval(f, s))
+}
+
+func isSpanAttr(a *traceql.Attr) bool {
+	isOwn := a.Intrinsic == traceql.NotIntrinsic && !a.Parent
+	return isOwn && (a.Scope == traceql.ScopeSpan || a.Scope == traceql.ScopeNone)
 }
 
 // truth reports whether the value is true, or a list that contains true.

@@ -78,6 +78,10 @@ func (d *distorter) Span(raw []byte) error {
 	case 5:
 		d.out.AddSpan(&s)
 		move(wrongClock())
+	case 7, 8: // a program sets an attribute again
+		for range 1 + d.r.Intn(3) {
+			s.Attrs = append(s.Attrs, trace.Attr{Key: []byte(pick(d.r, "a", "b", "c")), Value: randomValue(d.r)})
+		}
 	case 6:
 		if d.r.Intn(3) == 0 {
 			s.Start -= uint64(time.Duration(20+d.r.Intn(25)) * 24 * time.Hour)

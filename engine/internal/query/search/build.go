@@ -6,6 +6,7 @@ import (
 	"sort"
 
 	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/engine/internal/query/dedup"
 	"github.com/ringctl/ringctl/engine/internal/query/eval"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/internal/spans/traceql"
@@ -300,10 +301,11 @@ func (p *Plan) trim(s *eval.Scan, found []foundTrace, show columnar.Bitmap) erro
 	for i := range found {
 		f := &found[i]
 		f.matched = counts.take(len(f.sets))
+		f.lacksKeys = keys != nil && t.Offsets[f.number+1]-t.Offsets[f.number] > dedup.LargeTrace
 		for k := range f.sets {
 			rows := f.sets[k].Rows
 			f.matched[k] = len(rows)
-			if keys != nil {
+			if keys != nil && !f.lacksKeys {
 				f.keys = append(f.keys, keys.all(rows))
 			}
 			if start != nil {
@@ -323,6 +325,7 @@ func (p *Plan) trim(s *eval.Scan, found []foundTrace, show columnar.Bitmap) erro
 
 func (d *resultBuilder) trace(t *Trace, f *foundTrace, sum *eval.TraceSummaries) {
 	t.ID, t.Start, t.End, t.Sets = d.s.TraceID(f.number), f.start, f.end, d.sets.take(len(f.sets))
+	t.Unsure = f.lacksKeys
 	if sum.Services != nil {
 		var named, served bool
 		t.RootName, named = d.root.text(f.number, d.names)
@@ -446,7 +449,7 @@ func (d *resultBuilder) addServiceStats(found []foundTrace, place []int, out []T
 			if rows.Has(row) {
 				service, failed := services.Of[resource.Codes[row]], failed(row)
 				count.add(service, failed)
-				if keys != nil {
+				if keys != nil && !found[i].lacksKeys {
 					keys.add(&count.keys[service], row, keyBit(failed))
 				}
 			}

@@ -22,8 +22,8 @@ const (
 	Oldest  Order = "oldest"
 )
 
-// Margin is the time around the range of a search in which it reads further spans of its traces. Without it, the result
-// and the position of a trace would change when its blocks are merged.
+// Margin is the least time around the range of a search whose blocks complete its traces. Without it, the position of a
+// trace would change when its blocks are merged.
 const Margin = planner.TraceMargin
 
 // OrderOf returns the order that the hints of a query ask for.

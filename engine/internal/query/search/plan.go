@@ -9,6 +9,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/columnar/readplan"
 	"github.com/ringctl/ringctl/engine/internal/query/dedup"
 	"github.com/ringctl/ringctl/engine/internal/query/eval"
+	"github.com/ringctl/ringctl/engine/internal/query/internal/planner"
 	"github.com/ringctl/ringctl/engine/internal/support/budget"
 	"github.com/ringctl/ringctl/engine/internal/support/freelist"
 	"github.com/ringctl/ringctl/internal/spans/traceql"
@@ -26,6 +27,7 @@ type Plan struct {
 	filterNeeds readplan.Needs // of pipe
 	mostRecent  bool
 	wholeTraces bool
+	joinsSpans  bool // it needs more of whole traces than a test for roots
 	allowShares bool
 	scans       freelist.List[eval.Scan]
 }
@@ -55,6 +57,12 @@ func Prepare(req Request) (*Plan, error) {
 	if p.cand, err = dedup.NewCandidates(q.Pipeline); err != nil {
 		return nil, err
 	}
+	var use planner.TraceUse
+	use.AddStages(q.Pipeline.Stages...)
+	p.joinsSpans = use.JoinsSpans()
+	if !p.joinsSpans {
+		p.cand.RequireMatchWithin(p.window())
+	}
 	if h, ok := q.Hint("most_recent"); ok {
 		p.mostRecent = h.Type == traceql.TypeBool && h.Bool()
 	}
@@ -80,11 +88,9 @@ func (p *Plan) options(run dedup.Runner) dedup.Options {
 		Start: p.req.Start, End: p.req.End, JoinTraces: true, Candidates: p.cand, RareShare: dedup.RareShare,
 		NewestFirst: p.mostRecent, Run: run, LazyFields: true, AllowShares: p.allowShares,
 	}
-	switch {
-	case p.req.Order != "": // a trace has a position even if its spans lie only before and after the range
-		o.Start, o.End = dedup.Widen(o.Start, o.End, Margin)
-	case p.wholeTraces:
-		o.Margin = Margin
+	// If several places evaluate a filter on single spans, the query-frontend completes the traces that they have found.
+	if p.wholeTraces || p.req.Order != "" || !p.req.SpanKeys {
+		o.Margin = planner.AnyTime
 	}
 	return o
 }
@@ -125,6 +131,9 @@ func (p *Plan) Done(r *Result, end int64) bool {
 
 // Run evaluates a unit.
 func (p *Plan) Run(ctx context.Context, u *dedup.Unit) (*Result, error) {
+	if p.runsInPieces(ctx, u) {
+		return p.runPieces(ctx, u.Pieces())
+	}
 	return p.scan(ctx, u, p.addTraces)
 }
 
@@ -186,6 +195,8 @@ type foundTrace struct {
 	sets       []eval.Spanset
 	matched    []int      // spans of each set, including those not shown
 	keys       []spanKeys // of these spans, with [Request.SpanKeys]
+	// lacksKeys says that the trace has too many spans for [Request.SpanKeys], and is [Trace.Unsure] instead.
+	lacksKeys bool
 }
 
 func newestFirst(a, b *foundTrace) int {
@@ -195,15 +206,32 @@ func newestFirst(a, b *foundTrace) int {
 	return cmp.Compare(a.number, b.number)
 }
 
-// inRange reports whether a time range touches that of the request.
-func (p *Plan) inRange(start, end int64) bool {
-	return (p.req.Start == 0 || end >= p.req.Start) && (p.req.End == 0 || start <= p.req.End)
+// window returns the time range of the request.
+func (p *Plan) window() eval.Window { return eval.Window{Start: p.req.Start, End: p.req.End} }
+
+// tracesInRange returns the traces with matching rows that belong to the range of the request.
+//
+// The rule must not depend on the spans that happen to be stored together. A filter on single spans reads only the
+// blocks of the range, so its match must lie there. A condition on whole traces has all spans, so any of them will do.
+func (p *Plan) tracesInRange(s *eval.Scan, matches columnar.Bitmap) (columnar.Bitmap, error) {
+	if !p.joinsSpans {
+		return s.TracesWithin(matches, p.window())
+	}
+	traces, err := s.TracesOf(matches)
+	if err != nil {
+		return nil, err
+	}
+	rows, err := s.RowsOf(traces)
+	if err != nil {
+		return nil, err
+	}
+	return s.TracesWithin(rows, p.window())
 }
 
 // choose returns the newest matching traces up to the limit, and summaries of at least these.
 func (p *Plan) choose(s *eval.Scan, in eval.Spansets) ([]foundTrace, *eval.TraceSummaries, error) {
-	traces, err := s.TracesOf(in.Rows)
-	if err != nil {
+	traces, err := p.tracesInRange(s, in.Rows)
+	if err != nil || traces.Empty() {
 		return nil, nil, err
 	}
 	sum, err := s.TraceSummaries(traces)
@@ -212,10 +240,7 @@ func (p *Plan) choose(s *eval.Scan, in eval.Spansets) ([]foundTrace, *eval.Trace
 	}
 	found := make([]foundTrace, 0, traces.Count())
 	for t, ok := traces.Next(0); ok; t, ok = traces.Next(t + 1) {
-		f := foundTrace{number: t, start: sum.Start(t), end: sum.End(t)}
-		if p.inRange(cmp.Or(f.start, f.end), f.end) { // a trace without a start lies at its end
-			found = append(found, f)
-		}
+		found = append(found, foundTrace{number: t, start: sum.Start(t), end: sum.End(t)})
 	}
 	if len(found) > p.req.Limit {
 		slices.SortFunc(found, func(a, b foundTrace) int { return newestFirst(&a, &b) })

@@ -80,7 +80,7 @@ func (r *ranking) rankAll(ctx context.Context, units []*dedup.Unit, run dedup.Ru
 	p := r.p
 	units = slices.DeleteFunc(units, func(u *dedup.Unit) bool {
 		_, last := p.keyRange(u)
-		return !p.inRange(u.Info().Start, u.Info().End) || p.req.After != nil && last < p.req.After.Key
+		return !p.window().Overlaps(u.Info().Start, u.Info().End) || p.req.After != nil && last < p.req.After.Key
 	})
 	pace := readplan.All
 	if p.req.Order != Slowest { // which needs nearly all units; their stored order joins the most reads
@@ -109,14 +109,14 @@ func (r *ranking) rankAll(ctx context.Context, units []*dedup.Unit, run dedup.Ru
 		}
 		step, end := budget.Step(ctx)
 		defer end()
-		res, err := p.scan(step, u, func(s *eval.Scan, matches eval.Spansets, _ *Result) error {
-			return r.rank(s, matches.Rows, u)
-		})
+		res, err := r.rankUnit(step, u)
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		switch {
 		case err == nil:
 			r.stats.Add(res.Stats)
+		case u.IsTooLarge(err):
+			r.gaps = append(r.gaps, u.TooLarge())
 		case ctx.Err() != nil || budget.IsExceeded(err):
 			return cmp.Or(ctx.Err(), err)
 		default:
@@ -124,6 +124,23 @@ func (r *ranking) rankAll(ctx context.Context, units []*dedup.Unit, run dedup.Ru
 		}
 		return nil
 	})
+}
+
+// rankUnit adds the matching traces of a unit.
+func (r *ranking) rankUnit(ctx context.Context, u *dedup.Unit) (*Result, error) {
+	if !r.p.runsInPieces(ctx, u) {
+		return r.p.scan(ctx, u, func(s *eval.Scan, matches eval.Spansets, _ *Result) error {
+			return r.rank(s, matches.Rows, u)
+		})
+	}
+	res, err := r.p.runPieces(ctx, u.Pieces())
+	if err != nil {
+		return nil, err
+	}
+	for _, t := range res.Traces {
+		r.add([]dedup.TimedTrace{{ID: t.ID, Start: t.Start, End: t.End}}, u)
+	}
+	return res, nil
 }
 
 // worst returns the largest key that can still be in the result.
@@ -138,7 +155,7 @@ func (r *ranking) worst() int64 {
 
 // rank adds the traces of the matching rows of a unit.
 func (r *ranking) rank(s *eval.Scan, rows columnar.Bitmap, u *dedup.Unit) error {
-	traces, err := s.TracesOf(rows)
+	traces, err := r.p.tracesInRange(s, rows)
 	if err != nil {
 		return err
 	}
@@ -179,8 +196,7 @@ func (r *ranking) add(traces []dedup.TimedTrace, u *dedup.Unit) {
 	var found []ranked
 	for _, t := range traces {
 		at := Position{r.order().key(t.Start, t.End), t.ID}
-		if at.Key <= worst && r.p.inRange(cmp.Or(t.Start, t.End), t.End) &&
-			(req.After == nil || at.compare(*req.After) > 0) {
+		if at.Key <= worst && (req.After == nil || at.compare(*req.After) > 0) {
 			found = append(found, ranked{at, u})
 		}
 	}

@@ -33,7 +33,7 @@ const (
 	hour   = int64(time.Hour)
 	// margin is the distance from which a span still touches an hour. A server span without a parent is no root if a
 	// client span has its ID, and that may have started in the neighbouring hour.
-	margin = columnar.PairWindow
+	margin = minute
 	// lastHour also stands for all later times, as 0 does for all earlier ones. Neither gets a summary.
 	lastHour = Hour(math.MaxInt64/hour - 2)
 )

@@ -38,16 +38,14 @@ func (r *ValuesRequest) Margin(ctx context.Context) time.Duration {
 // JoinsSpans reports whether the request needs more of whole traces than a test for root spans.
 func (r *Request) JoinsSpans(ctx context.Context) bool {
 	f, err := newFilter(ctx, r.Query, 0, 0)
-	return err == nil && f.joinsSpans()
+	return err == nil && f.use.JoinsSpans()
 }
 
 // JoinsSpans is [Request.JoinsSpans] for values.
 func (r *ValuesRequest) JoinsSpans(ctx context.Context) bool {
 	_, f, err := r.compile(ctx)
-	return err == nil && f.joinsSpans()
+	return err == nil && f.use.JoinsSpans()
 }
-
-func (f *filter) joinsSpans() bool { return f.use.Joined || f.use.RootNames || f.use.Times }
 
 // ListsFields reports whether the request may use [columnar.Info.Fields], to skip segments without its key.
 func (r *ValuesRequest) ListsFields() bool {

@@ -21,7 +21,7 @@ const completeBatch = 10_000
 func (s *session) completeTraces(req query.Request, w timeRange, found *result) error {
 	defer s.pauseStreaming()()
 	if w.mayCut(found.Search.Traces) {
-		w.start, w.end = dedup.Widen(w.start, w.end, search.Margin)
+		w = w.withMargin()
 	}
 	for batch := range slices.Chunk(found.Search.Traces, completeBatch) {
 		traces := make(map[trace.ID]*search.Trace, len(batch))
@@ -35,10 +35,14 @@ func (s *session) completeTraces(req query.Request, w timeRange, found *result) 
 			return err
 		}
 	}
-	slices.SortFunc(found.Search.Traces, func(a, b search.Trace) int {
+	defer found.sortNewestFirst()
+	return s.completeFromFar(req, w, found)
+}
+
+func (r *result) sortNewestFirst() {
+	slices.SortFunc(r.Search.Traces, func(a, b search.Trace) int {
 		return cmp.Or(cmp.Compare(b.Start, a.Start), bytes.Compare(a.ID[:], b.ID[:]))
 	})
-	return nil
 }
 
 // mayCut reports whether one of the traces seems to extend beyond the range: its spans do, or its root is missing and

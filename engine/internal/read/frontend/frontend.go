@@ -99,6 +99,8 @@ type Config struct {
 	// RefusePartial fails results that lack data and whose status Grafana does not show, unless the request or its tenants
 	// allow them.
 	RefusePartial bool
+	// PrunesByDefault prunes the traces of lookups that do not choose, unless their tenant has a setting of its own.
+	PrunesByDefault bool
 	// CachedJobs reports that the JobRunner caches the results of jobs without recent data.
 	CachedJobs bool
 	// SlowQuery is the duration from which a request is logged; 0 logs none.

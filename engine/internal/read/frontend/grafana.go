@@ -42,9 +42,9 @@ func unifyTypes(traces []search.Trace) {
 	})
 }
 
-// acceptsStep reports whether a client can read the field step in JSON, which Tempo 3.1 has added. Older releases of
+// acceptsNewFields reports whether a client can read the JSON fields of Tempo 3.1 and later. Older releases of
 // Grafana and of Tempo's own tools fail on a field that they do not know, and those tools do not name their release.
-func acceptsStep(userAgent string) bool {
+func acceptsNewFields(userAgent string) bool {
 	var major, minor, patch int
 	if _, err := fmt.Sscanf(userAgent, "Grafana/%d.%d.%d", &major, &minor, &patch); err == nil {
 		return slices.Compare([]int{major, minor, patch}, []int{13, 2, 2}) >= 0

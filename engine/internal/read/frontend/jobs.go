@@ -74,7 +74,12 @@ func (s *session) plan(req query.Request, w timeRange, queriers []string, late l
 	}
 	req.Margin = req.NeededMargin(s.ctx)
 	req.WholeTraces = req.WholeTraces || req.Margin > 0
-	listed := p.list(f.blocks, &req, w)
+	var near timeRange
+	near.start, near.end = dedup.Widen(w.start, w.end, req.Margin)
+	if !s.listsAllBlocks {
+		p.window = near
+	}
+	listed := p.list(f.blocks, req.Tenant)
 	blocks := s.selectBlocks(&req, listed, &p)
 	p.blocks, p.blockBytes = len(blocks), sizeOf(blocks)
 
@@ -94,7 +99,8 @@ func (s *session) plan(req query.Request, w timeRange, queriers []string, late l
 		inputs = inputsOf(recent, blocks) // before takeLate: replicas have no copies of the blocks that it takes
 		var taken []Block
 		taken, blocks = f.takeLate(&req, blocks, late.times)
-		check, p.old = f.lateCheck(&req, recent, blocks, since, p.window), blocks
+		check = f.lateCheck(&req, recent, blocks, since, near)
+		p.old = blocks
 		recent = append(recent, taken...)
 	}
 
@@ -144,11 +150,9 @@ func (s *session) plan(req query.Request, w timeRange, queriers []string, late l
 	return p
 }
 
-// list returns the blocks with spans that a request may need, newest first.
-func (p *jobPlan) list(all Blocks, req *query.Request, w timeRange) []Block {
-	w.start, w.end = dedup.Widen(w.start, w.end, req.Margin)
-	p.window = w
-	blocks, missing := all.Overlapping(req.Tenant, w.start, w.end)
+// list returns the blocks with spans in the window, newest first.
+func (p *jobPlan) list(all Blocks, tenantID string) []Block {
+	blocks, missing := all.Overlapping(tenantID, p.window.start, p.window.end)
 	for _, text := range missing {
 		p.gaps = append(p.gaps, gap.Gap{Code: gap.Unlisted, Text: text})
 	}

@@ -20,6 +20,7 @@ type readLimits struct {
 	chosenSearch         rangeLimit // only what the operator has set
 	tagBytes, traceBytes int
 	padTraceIDs          bool
+	prunes               bool // a lookup without the parameter span_pruning
 	allowPartial         bool
 	blocked              []tenant.BlockedQuery
 }
@@ -43,6 +44,8 @@ func (f *Frontend) limitsOf(tenants []string) readLimits {
 		r.traceBytes = stricter(r.traceBytes, l.Global.MaxBytesPerTrace)
 		r.blocked = append(r.blocked, l.Read.BlockedQueries...)
 		r.padTraceIDs = r.padTraceIDs || l.Read.LeftPadTraceIDs
+		prunes := l.Read.SpanPruning == tenant.On || (l.Read.SpanPruning == tenant.Unset && f.cfg.PrunesByDefault)
+		r.prunes = (i == 0 || r.prunes) && prunes
 		r.allowPartial = (i == 0 || r.allowPartial) && l.Read.AllowPartialResults
 	}
 	return r
@@ -84,9 +87,15 @@ func (l rangeLimit) check(w timeRange, metrics bool) error {
 
 // limitTagBlocks returns the newest blocks that a request for tags may read, and the number of the others.
 func (f *Frontend) limitTagBlocks(req *query.Request, blocks []Block) (kept []Block, skipped int) {
-	limit := f.cfg.Limits(req.Tenant).Read.MaxBlocksPerTagValuesQuery
-	if req.Tags == nil && req.TagValues == nil || limit == 0 || len(blocks) <= limit {
+	if !f.limitsTagBlocks(req, len(blocks)) {
 		return blocks, 0
 	}
+	limit := f.cfg.Limits(req.Tenant).Read.MaxBlocksPerTagValuesQuery
 	return blocks[:limit], len(blocks) - limit
+}
+
+// limitsTagBlocks reports whether a request is for tags, and may not read so many blocks.
+func (f *Frontend) limitsTagBlocks(req *query.Request, blocks int) bool {
+	limit := f.cfg.Limits(req.Tenant).Read.MaxBlocksPerTagValuesQuery
+	return (req.Tags != nil || req.TagValues != nil) && limit > 0 && blocks > limit
 }

@@ -47,6 +47,9 @@ func TestListsShowTheBeginningOfLongValues(t *testing.T) {
 		_, body := get(mux, path)
 		check(path, body, 2, true)
 	}
+	counts := url.Values{"q": {"{ } | count_over_time() by (span.text, name)"}, "start": {"1"}, "end": {"4000000000"}}
+	_, body := get(mux, "/api/metrics/query?"+counts.Encode())
+	check(counts.Get("q"), body, 2, true)
 	client := streamingClient(t, f)
 	for q, wantMarks := range map[string]int{
 		`{ span.text =~ ".*b" }`: 1, `{ } | select(span.text)`: 2,

@@ -1,11 +1,14 @@
 package frontend
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"math"
 	"strconv"
 	"strings"
 
+	"github.com/ringctl/ringctl/engine/internal/node/peer"
 	"github.com/ringctl/ringctl/engine/internal/read/tracepart"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 )
@@ -34,8 +37,8 @@ func (p *params) boolean(key string) bool {
 	return b
 }
 
-// tracePart parses q and span_pruning with their further parameters.
-func (p *params) tracePart() (part tracePart) {
+// tracePart parses q and span_pruning with their further parameters. prunes is the default of span_pruning.
+func (p *params) tracePart(prunes bool) (part tracePart) {
 	var err error
 	if q := strings.TrimSpace(p.Get("q")); q != "" && q != "{}" {
 		ancestors := 0
@@ -46,7 +49,7 @@ func (p *params) tracePart() (part tracePart) {
 			p.fail(err)
 		}
 	}
-	if p.boolean("span_pruning") {
+	if p.boolean("span_pruning") || (prunes && p.Get("span_pruning") == "" && p.Get("part") == "") {
 		patterns := strings.FieldsFunc(p.Get("span_pruning_group_by"), func(r rune) bool { return r == ',' || r == ' ' })
 		part.pruner, err = tracepart.NewPruner(patterns, p.integer("span_pruning_min_spans", defaultPrunedSpans, 2, math.MaxInt32),
 			p.integer("span_pruning_max_parent_depth", defaultPrunedDepth, tracepart.All, math.MaxInt32))
@@ -79,33 +82,52 @@ func (p *params) refuseSharding() {
 	}
 }
 
-// partPerByte estimates the memory of filtering or pruning per byte of a trace.
-const partPerByte = 10
+// pruneStatus is the field prune_status of a lookup, with Tempo's numbers.
+type pruneStatus uint8
 
-// selectPart returns the part of a trace, and what it leaves out.
-func (s *session) selectPart(part tracePart, otlp []byte) (_ []byte, omitted []string, err error) {
-	if part == (tracePart{}) {
-		return otlp, nil, nil
-	}
-	memory := s.responseMemory()
-	defer memory.budget.Release()
-	if err := memory.reserve(partPerByte * len(otlp)); err != nil {
-		return nil, nil, err
-	}
-	dropped := 0
-	if part.filter != nil {
-		if otlp, dropped, err = part.filter.Apply(s.ctx, otlp); err != nil {
-			return nil, nil, err
-		} else if dropped > 0 {
-			omitted = append(omitted, fmt.Sprintf("%d spans that the parameter q does not select", dropped))
+const (
+	notPruned pruneStatus = iota
+	prunedBeforeArrival
+	prunedByLookup
+)
+
+// reduction says what a part of a trace leaves out.
+type reduction struct {
+	omitted []string
+	pruned  pruneStatus
+}
+
+// canStream reports whether the part can be selected from some spans after the other.
+func (p tracePart) canStream() bool { return p.filter == nil || !p.filter.NeedsWholeTrace() }
+
+// apply sets otlp to the part of a trace. It leaves otlp as it is if the trace was pruned before and has no filter.
+func (p tracePart) apply(ctx context.Context, all tracepart.Spans, otlp *[]byte) (how reduction, _ error) {
+	if p.filter != nil {
+		kept, dropped, err := p.filter.Apply(ctx, all)
+		if err != nil {
+			return how, peer.StatusOf(err)
+		}
+		*otlp = kept
+		all = tracepart.InMemory(kept)
+		if dropped > 0 {
+			how.omitted = append(how.omitted, fmt.Sprintf("%d spans that the parameter q does not select", dropped))
 		}
 	}
-	if part.pruner != nil {
-		if otlp, dropped, err = part.pruner.Apply(s.ctx, otlp); err != nil {
-			return nil, nil, err
-		} else if dropped > 0 {
-			omitted = append(omitted, fmt.Sprintf("%d spans that span_pruning has replaced by summaries", dropped))
-		}
+	if p.pruner == nil {
+		return how, nil
 	}
-	return otlp, omitted, nil
+	kept, dropped, err := p.pruner.Apply(ctx, all)
+	switch {
+	case errors.Is(err, tracepart.ErrPruned):
+		how.pruned = prunedBeforeArrival
+		how.omitted = append(how.omitted, "spans that were replaced by summaries before the trace arrived")
+		return how, nil
+	case err != nil:
+		return how, peer.StatusOf(err)
+	case dropped > 0:
+		how.pruned = prunedByLookup
+		how.omitted = append(how.omitted, fmt.Sprintf("%d spans that span_pruning has replaced by summaries", dropped))
+	}
+	*otlp = kept
+	return how, nil
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/ringctl/ringctl/engine/internal/columnar"
 	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/engine/internal/query/metrics"
 	"github.com/ringctl/ringctl/engine/internal/query/querytest"
@@ -46,6 +47,11 @@ func (d *straddler) Span(raw []byte) error {
 	}
 	length := d.w.end - d.w.start
 	s.Start = uint64(d.w.start - reach + d.r.Int63n(length+2*reach))
+	// A test for roots looks for a client only near the range.
+	if s.Kind == trace.SpanKindClient && reach > int64(columnar.PairMargin) {
+		near := int64(columnar.PairMargin)
+		s.Start = uint64(d.w.start - near + d.r.Int63n(length+2*near))
+	}
 	s.End = s.Start + uint64(d.r.Intn(1000))
 	d.out.AddSpan(&s)
 	return nil

@@ -58,7 +58,7 @@ func (s *session) serveQueryRange(w *response, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return m.encodeRange(s.jsonStream(w), acceptsStep(r.UserAgent()))
+	return m.encodeRange(s.jsonStream(w), acceptsNewFields(r.UserAgent()))
 }
 
 // serveQueryInstant serves /api/metrics/query.
@@ -114,7 +114,8 @@ func (s *session) queryMetrics(req metrics.Request, w timeRange, onPartial func(
 		}
 	}
 	w.start, w.end = plan.Range()
-	if s.f.cfg.CachedJobs && !req.Instant && req.Step > 0 && (w.end-w.start)/req.Step <= metrics.MaxIntervals {
+	countsWholeSteps := !req.Instant && !plan.Compares()
+	if s.f.cfg.CachedJobs && countsWholeSteps && req.Step > 0 && (w.end-w.start)/req.Step <= metrics.MaxIntervals {
 		req.Start, req.End = w.start+req.Step, w.end // ranges with the same steps have the same jobs
 	}
 	found, err := s.run(query.Request{Metrics: &req}, w)

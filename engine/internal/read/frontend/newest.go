@@ -19,10 +19,22 @@ const (
 )
 
 // runNewestFirst is runTenant, after an attempt to reach the limit of a search with the newest blocks. It completes the
-// traces of a search unless they were evaluated as a whole.
+// traces that a request needs or lists with their spans in other places.
 func (s *session) runNewestFirst(req query.Request, w timeRange) (*result, error) {
-	if req.Search == nil || query.NeedsWholeTraces(req.Search.Query) {
+	switch {
+	case s.joinsSpans(&req):
+		return s.runOnWholeTraces(req, w)
+	case req.Search == nil:
 		return s.runTenant(req, w)
+	case query.NeedsWholeTraces(req.Search.Query): // it tests for roots or has an order, and reads its margin
+		if s.farBlocks(req.Tenant, w.withMargin()).bytes <= cheapFarBytes {
+			return s.runOnWholeTraces(req, w)
+		}
+		found, err := s.runTenant(req, w)
+		if err != nil {
+			return nil, err
+		}
+		return found, s.completeFromFar(req, w.withMargin(), found)
 	}
 	defer s.streamCompleteTraces(req, w)()
 	found := s.searchNewest(req, w)
@@ -32,7 +44,8 @@ func (s *session) runNewestFirst(req query.Request, w timeRange) (*result, error
 			return nil, err
 		}
 		if found.jobs == 1 && !s.f.cfg.Replicated && !w.mayCut(found.Search.Traces) {
-			return found, nil
+			defer found.sortNewestFirst()
+			return found, s.completeFromFar(req, w, found)
 		}
 	}
 	return found, s.completeTraces(req, w, found)

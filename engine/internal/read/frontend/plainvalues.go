@@ -31,7 +31,7 @@ func withPlainValues(attrs []eval.Attribute) []eval.Attribute {
 		default:
 			v = trace.StringValue([]byte("nil"))
 		}
-		// Jobs shorten only the strings of spans. They need the values of by() whole, to merge their groups.
+		// Jobs shorten only strings, because the text of other values is made here.
 		v.Bytes = eval.Shorten(v.Bytes)
 		attrs[i].Value = v
 	}

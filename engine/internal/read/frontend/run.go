@@ -8,6 +8,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/node/peer"
 	"github.com/ringctl/ringctl/engine/internal/query"
+	"github.com/ringctl/ringctl/engine/internal/query/search"
 	"github.com/ringctl/ringctl/engine/internal/support/gap"
 )
 
@@ -19,6 +20,8 @@ type result struct {
 	blockBytes          int64
 	skipped             []gap.Gap // what the limits of tenants leave out on purpose
 	nextCursor          string    // of an ordered search
+	// page has the traces of a search as its jobs have ranked them, if further spans were added to them afterwards.
+	page []search.Trace
 }
 
 // missing returns what the client is told about the gaps of the result.
@@ -80,8 +83,8 @@ func (s *session) run(req query.Request, w timeRange) (*result, error) {
 func forTenant(req query.Request, tenantID string) query.Request {
 	req.Tenant = tenantID
 	if req.Search != nil {
-		search := *req.Search
-		search.Tenant, req.Search = tenantID, &search
+		req.Search = new(*req.Search)
+		req.Search.Tenant = tenantID
 	}
 	if req.Metrics != nil {
 		metrics := *req.Metrics

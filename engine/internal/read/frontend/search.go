@@ -69,7 +69,10 @@ func (s *session) searchPage(req search.Request, w timeRange, cursor string) (*r
 	}
 	found, err := s.run(query.Request{Search: &req}, w)
 	if err == nil {
-		found.nextCursor = s.nextCursor(&req, found.Search.Traces)
+		if found.page == nil {
+			found.page = found.Search.Traces
+		}
+		found.nextCursor = s.nextCursor(&req, found.page)
 		s.markRefused(found)
 	}
 	return found, err

@@ -28,6 +28,8 @@ type session struct {
 	chosePartial  bool // the client has set refusePartial
 	cutsTrace     bool // a trace over the limit of its size is cut instead of refused
 	horizon       horizon
+	// listsAllBlocks makes plans complete the traces of their range from the blocks of any time.
+	listsAllBlocks bool
 
 	share  trace.Share // of the spans of a lookup
 	wasCut bool        // the lookup has left out spans for their size

@@ -110,8 +110,7 @@ func parentsOf(spans []*treeSpan) []*treeSpan {
 	}
 	left, right, up := make([]int32, n), make([]int32, n), make([]int32, n)
 	service := func(i int) uint32 { return spans[i].service }
-	start := func(i int) int64 { return int64(spans[i].start) }
-	new(columnar.Nester).Nest(ids, parentIDs, kinds, service, start, left, right, up)
+	new(columnar.Nester).Nest(ids, parentIDs, kinds, service, left, right, up)
 	byLeft, parents := make([]*treeSpan, 2*n+1), make([]*treeSpan, n)
 	for i, s := range spans {
 		byLeft[left[i]] = s

@@ -137,6 +137,9 @@ func (sent sentTraces) send(stream grpc.ServerStreamingServer[tempopb.SearchResp
 	size := 0
 	for i := range found.Search.Traces {
 		t := traceMessage(&found.Search.Traces[i], padID)
+		if err := fitIntoMessage(t); err != nil {
+			return err
+		}
 		raw, err := proto.MarshalOptions{Deterministic: true}.Marshal(t)
 		if err != nil {
 			return err
@@ -157,11 +160,54 @@ func (sent sentTraces) send(stream grpc.ServerStreamingServer[tempopb.SearchResp
 	return stream.Send(response)
 }
 
+// fitIntoMessage shows fewer spans of each spanset until a client accepts the trace. The field matched still counts
+// them all. A trace cannot be divided, because Grafana keeps only the first message about it.
+func fitIntoMessage(t *tempopb.TraceSearchMetadata) error {
+	const room = maxMessage - 4<<10 // for the metrics of the response
+	for size := proto.Size(t); size > room; size = proto.Size(t) {
+		most := 0
+		for _, set := range t.SpanSets {
+			most = max(most, len(set.Spans))
+		}
+		if most == 0 {
+			return badRequest("trace %s has %d spansets in %.1f MiB, but a streamed trace must fit into %d MiB; "+
+				"group by fewer or shorter attributes, or search without streaming",
+				t.TraceID, len(t.SpanSets), float64(size)/(1<<20), maxMessage>>20)
+		}
+		for _, set := range t.SpanSets {
+			set.Spans = set.Spans[:min(len(set.Spans), most/2)]
+		}
+	}
+	return nil
+}
+
+// inPackets calls send with parts of a list that have about maxPacket bytes at most, and once for an empty list.
+func inPackets[T any](list []T, sizeOf func(T) int, send func([]T) error) error {
+	const framing = 16
+	first := 0
+	size := 0
+	for i, item := range list {
+		size += framing + sizeOf(item)
+		if size > maxPacket && i > first {
+			if err := send(list[first:i]); err != nil {
+				return err
+			}
+			first = i
+			size = framing + sizeOf(item)
+		}
+	}
+	return send(list[first:])
+}
+
+func textSize(s string) int { return len(s) }
+
 // SearchTags implements tempopb.StreamingQuerierServer.
 func (q streamingQuerier) SearchTags(r *tempopb.SearchTagsRequest, stream grpc.ServerStreamingServer[tempopb.SearchTagsResponse]) error {
 	sent := newStrings{}
 	return q.tags(stream.Context(), r, func(found *result) error {
-		return stream.Send(&tempopb.SearchTagsResponse{TagNames: sent.filter(tagNames(found.Tags, r.GetScope())), Metrics: found.metadataMetrics(&found.Tags.Stats)})
+		return inPackets(sent.filter(tagNames(found.Tags, r.GetScope())), textSize, func(names []string) error {
+			return stream.Send(&tempopb.SearchTagsResponse{TagNames: names, Metrics: found.metadataMetrics(&found.Tags.Stats)})
+		})
 	})
 }
 
@@ -169,16 +215,28 @@ func (q streamingQuerier) SearchTags(r *tempopb.SearchTagsRequest, stream grpc.S
 func (q streamingQuerier) SearchTagsV2(r *tempopb.SearchTagsRequest, stream grpc.ServerStreamingServer[tempopb.SearchTagsV2Response]) error {
 	sent := map[columnar.Scope]newStrings{}
 	return q.tags(stream.Context(), r, func(found *result) error {
-		response := &tempopb.SearchTagsV2Response{Metrics: found.metadataMetrics(&found.Tags.Stats)}
+		type scopedTag struct{ scope, name string }
+		var all []scopedTag
 		for _, t := range found.Tags.Scopes {
 			if sent[t.Scope] == nil {
 				sent[t.Scope] = newStrings{}
 			}
-			if tags := sent[t.Scope].filter(t.Tags); len(tags) > 0 {
-				response.Scopes = append(response.Scopes, &tempopb.SearchTagsV2Scope{Name: t.Scope.String(), Tags: tags})
+			for _, name := range sent[t.Scope].filter(t.Tags) {
+				all = append(all, scopedTag{t.Scope.String(), name})
 			}
 		}
-		return stream.Send(response)
+		return inPackets(all, func(t scopedTag) int { return len(t.name) }, func(some []scopedTag) error {
+			response := &tempopb.SearchTagsV2Response{Metrics: found.metadataMetrics(&found.Tags.Stats)}
+			var scope *tempopb.SearchTagsV2Scope
+			for _, t := range some {
+				if scope.GetName() != t.scope {
+					scope = &tempopb.SearchTagsV2Scope{Name: t.scope}
+					response.Scopes = append(response.Scopes, scope)
+				}
+				scope.Tags = append(scope.Tags, t.name)
+			}
+			return stream.Send(response)
+		})
 	})
 }
 
@@ -206,7 +264,10 @@ func (q streamingQuerier) tags(ctx context.Context, r *tempopb.SearchTagsRequest
 func (q streamingQuerier) SearchTagValues(r *tempopb.SearchTagValuesRequest, stream grpc.ServerStreamingServer[tempopb.SearchTagValuesResponse]) error {
 	sent := newStrings{}
 	return q.tagValues(stream.Context(), r, unscopedTag(r.GetTagName()), func(found *result) error {
-		return stream.Send(&tempopb.SearchTagValuesResponse{TagValues: sent.filter(valueTexts(found.TagValues)), Metrics: found.metadataMetrics(&found.TagValues.Stats)})
+		progress := found.metadataMetrics(&found.TagValues.Stats)
+		return inPackets(sent.filter(valueTexts(found.TagValues)), textSize, func(values []string) error {
+			return stream.Send(&tempopb.SearchTagValuesResponse{TagValues: values, Metrics: progress})
+		})
 	})
 }
 
@@ -214,13 +275,16 @@ func (q streamingQuerier) SearchTagValues(r *tempopb.SearchTagValuesRequest, str
 func (q streamingQuerier) SearchTagValuesV2(r *tempopb.SearchTagValuesRequest, stream grpc.ServerStreamingServer[tempopb.SearchTagValuesV2Response]) error {
 	sent := newStrings{}
 	return q.tagValues(stream.Context(), r, r.GetTagName(), func(found *result) error {
-		response := &tempopb.SearchTagValuesV2Response{Metrics: found.metadataMetrics(&found.TagValues.Stats)}
+		var all []*tempopb.TagValue
 		for _, v := range found.TagValues.Values {
 			if sent.add(v.Type.String() + " " + v.Text()) {
-				response.TagValues = append(response.TagValues, &tempopb.TagValue{Type: v.Type.String(), Value: v.Text()})
+				all = append(all, &tempopb.TagValue{Type: v.Type.String(), Value: v.Text()})
 			}
 		}
-		return stream.Send(response)
+		progress := found.metadataMetrics(&found.TagValues.Stats)
+		return inPackets(all, func(v *tempopb.TagValue) int { return proto.Size(v) }, func(some []*tempopb.TagValue) error {
+			return stream.Send(&tempopb.SearchTagValuesV2Response{TagValues: some, Metrics: progress})
+		})
 	})
 }
 

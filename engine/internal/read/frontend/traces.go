@@ -3,6 +3,7 @@ package frontend
 import (
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 
 	"google.golang.org/grpc/codes"
@@ -16,27 +17,31 @@ import (
 )
 
 // findTrace parses the further parameters of a request for a trace and runs it. The trace may be empty.
-func (s *session) findTrace(r *http.Request, p *params) (*result, error) {
+func (s *session) findTrace(r *http.Request, p *params, part tracePart) (found *result, how reduction, _ error) {
 	id, err := trace.ParseID(r.PathValue("traceID"))
 	if err != nil {
-		return nil, clientError{err}
+		return nil, how, clientError{err}
 	}
 	p.refuseSharding()
 	w := p.window(s.f.now())
 	if p.err != nil {
-		return nil, p.err
+		return nil, how, p.err
 	}
-	found, err := s.lookUp(id, w)
+	if part == (tracePart{}) {
+		found, err = s.lookUp(id, w)
+	} else {
+		found, how, err = s.reduceTrace(id, w, part)
+	}
 	if err != nil || (len(found.Trace) == 0 && !s.cutsTrace) {
-		return found, err
+		return found, how, err
 	}
 	refused := s.refusedSpans(id)
 	if len(refused) > 0 && s.refusePartial && s.chosePartial {
-		return nil, status.Errorf(codes.ResourceExhausted,
+		return nil, how, status.Errorf(codes.ResourceExhausted,
 			"the trace is partial; accept that with %s=true. Missing: %s", partialParam, joinMissing(gap.Texts(refused)))
 	}
 	found.AddGaps(refused...)
-	return found, nil
+	return found, how, nil
 }
 
 // smallerParts are the sizes that a lookup tries, in this order, if a trace does not fit into the memory of a query.
@@ -53,8 +58,7 @@ func (s *session) lookUp(id trace.ID, w timeRange) (*result, error) {
 		if stricter(limit, s.limits.traceBytes) == s.limits.traceBytes {
 			continue
 		}
-		s.jobs.Wait()
-		s.results.Trim(0)
+		s.releaseResults()
 		found, err = s.runLookup(id, w, limit)
 		if err != nil {
 			continue
@@ -88,30 +92,27 @@ func (s *session) runLookup(id trace.ID, w timeRange, limit int) (*result, error
 // the previous copy.
 func completionBytes(otlp []byte) int { return len(otlp) + len(otlp)/4 }
 
-// completeTrace separates spans that share an ID, selects a part, and adds the empty messages that strict clients expect.
-func (s *session) completeTrace(otlp []byte, part tracePart) (_ []byte, omitted []string, err error) {
+// completeTrace separates spans that share an ID, and adds the empty messages that strict clients expect. The new IDs
+// depend on all spans, so a share keeps its IDs, and a part has got them before it was selected.
+func (s *session) completeTrace(otlp []byte, part tracePart) (_ []byte, err error) {
 	if err := s.responseMemory().reserve(completionBytes(otlp)); err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	if s.share.Of == 0 { // the new IDs depend on all spans
+	if s.share.Of == 0 && part == (tracePart{}) {
 		if otlp, err = separateSharedIDs(otlp); err != nil {
-			return nil, nil, err
+			return nil, err
 		}
 	}
-	if otlp, omitted, err = s.selectPart(part, otlp); err != nil {
-		return nil, nil, err
-	}
-	otlp, err = trace.AppendComplete(make([]byte, 0, len(otlp)+len(otlp)/16), otlp)
-	return otlp, omitted, err
+	return trace.AppendComplete(make([]byte, 0, len(otlp)+len(otlp)/16), otlp)
 }
 
 // serveTraceV1 serves /api/traces/{id}: the trace without a status.
 func (s *session) serveTraceV1(w *response, r *http.Request) error {
 	p := params{Values: r.URL.Query()}
-	if p.tracePart() != (tracePart{}) || p.Get("part") != "" {
+	if p.tracePart(false) != (tracePart{}) || p.Get("part") != "" {
 		return badRequest("part, q and span_pruning need /api/v2/traces, because only that API can mark a trace as partial")
 	}
-	found, err := s.findTrace(r, &p)
+	found, _, err := s.findTrace(r, &p, tracePart{})
 	switch {
 	case err != nil:
 		return err
@@ -121,7 +122,7 @@ func (s *session) serveTraceV1(w *response, r *http.Request) error {
 		return errNotFound
 	}
 	s.warn(w, found.missing())
-	otlp, _, err := s.completeTrace(found.Trace, tracePart{})
+	otlp, err := s.completeTrace(found.Trace, tracePart{})
 	if err != nil {
 		return err
 	}
@@ -137,9 +138,9 @@ func (s *session) serveTraceV2(w *response, r *http.Request) error {
 	s.showsPartial()
 	s.cutsTrace = !s.refusePartial
 	p := params{Values: r.URL.Query()}
-	part := p.tracePart()
+	part := p.tracePart(s.limits.prunes)
 	s.share = p.share(part)
-	found, err := s.findTrace(r, &p)
+	found, how, err := s.findTrace(r, &p, part)
 	if err != nil {
 		return err
 	}
@@ -147,13 +148,13 @@ func (s *session) serveTraceV2(w *response, r *http.Request) error {
 	if s.wasCut {
 		w.Header().Set("X-Trace-Cut", "true")
 	}
-	otlp, omitted, err := s.completeTrace(found.Trace, part)
+	otlp, err := s.completeTrace(found.Trace, part)
 	if err != nil {
 		return err
 	}
-	missing := append(found.missing(), omitted...) // the client has asked for these to be left out
+	missing := append(found.missing(), how.omitted...) // the client has asked for these to be left out
 	if wantsProtobuf(r) {
-		return w.send(typeProtobuf, traceByIDResponse(otlp, missing))
+		return w.send(typeProtobuf, traceByIDResponse(otlp, missing, how.pruned))
 	}
 	if wantsOutline(r) {
 		b, err := s.appendOutline(nil, otlp, missing)
@@ -162,7 +163,11 @@ func (s *session) serveTraceV2(w *response, r *http.Request) error {
 		}
 		return w.send(typeOutline+"+json", b)
 	}
-	rest := append(appendPartial([]byte(`,"metrics":{}`), missing), '}')
+	rest := appendPartial([]byte(`,"metrics":{}`), missing)
+	if how.pruned != notPruned && acceptsNewFields(r.UserAgent()) {
+		rest = strconv.AppendInt(append(rest, `,"pruneStatus":`...), int64(how.pruned), 10)
+	}
+	rest = append(rest, '}')
 	return encodeTrace(s.jsonStream(w), `{"trace":`, otlp, trace.JSONOptions{Base64IDs: true, EnumNames: true}, rest)
 }
 
@@ -176,7 +181,7 @@ func encodeTrace(out *textStream, before string, otlp []byte, o trace.JSONOption
 }
 
 // traceByIDResponse encodes a tempopb.TraceByIDResponse around an encoded trace.
-func traceByIDResponse(otlp []byte, missing []string) []byte {
+func traceByIDResponse(otlp []byte, missing []string, pruned pruneStatus) []byte {
 	b := protowire.AppendTag(make([]byte, 0, len(otlp)+64), 1, protowire.BytesType)
 	b = protowire.AppendBytes(b, otlp)
 	b = protowire.AppendTag(b, 2, protowire.BytesType)
@@ -186,6 +191,10 @@ func traceByIDResponse(otlp []byte, missing []string) []byte {
 		b = protowire.AppendVarint(b, 1)
 		b = protowire.AppendTag(b, 4, protowire.BytesType)
 		b = protowire.AppendString(b, strings.Join(missing, "; "))
+	}
+	if pruned != notPruned {
+		b = protowire.AppendTag(b, 5, protowire.VarintType)
+		b = protowire.AppendVarint(b, uint64(pruned))
 	}
 	return b
 }

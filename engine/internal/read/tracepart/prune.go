@@ -1,69 +1,248 @@
 package tracepart
 
 import (
+	"bytes"
 	"context"
+	"encoding/binary"
 	"errors"
+	"fmt"
+	"maps"
+	"slices"
 
-	"github.com/open-telemetry/opentelemetry-collector-contrib/processor/spanpruningprocessor"
-	"go.opentelemetry.io/collector/component"
-	"go.opentelemetry.io/collector/consumer"
-	"go.opentelemetry.io/collector/pdata/ptrace"
-	"go.opentelemetry.io/collector/processor"
-	metricnoop "go.opentelemetry.io/otel/metric/noop"
-	tracenoop "go.opentelemetry.io/otel/trace/noop"
-	"go.uber.org/zap"
+	"github.com/cespare/xxhash/v2"
+	"github.com/gobwas/glob"
+
+	"github.com/ringctl/ringctl/engine/internal/support/budget"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
-// Pruner runs the span pruning processor of the OpenTelemetry Collector.
-type Pruner struct{ cfg *spanpruningprocessor.Config }
+// Pruner replaces similar spans by summaries, by the rules of the OpenTelemetry Collector's span pruning processor.
+//
+// Leaves are similar if they agree in their name, kind, status, trace state and chosen attributes, and in the name of
+// their parent. Above them, two or more spans are similar if they agree in the first four of these, and all their
+// children were replaced. A span without a parent in the trace stays, unless it is a leaf.
+type Pruner struct {
+	groupBy               []glob.Glob
+	minSpans, parentDepth int
+}
 
 // NewPruner returns a pruner for groups of at least minSpans leaves that agree in the attributes whose keys match the
 // patterns. It also summarizes parentDepth levels of their ancestors.
 func NewPruner(patterns []string, minSpans, parentDepth int) (*Pruner, error) {
-	cfg := spanpruningprocessor.NewFactory().CreateDefaultConfig().(*spanpruningprocessor.Config)
-	cfg.GroupByAttributes, cfg.MinSpansToAggregate, cfg.MaxParentDepth = patterns, minSpans, parentDepth
-	return &Pruner{cfg}, cfg.Validate()
+	p := &Pruner{minSpans: minSpans, parentDepth: parentDepth}
+	for _, pattern := range patterns {
+		g, err := glob.Compile(pattern)
+		if err != nil {
+			return nil, fmt.Errorf("pattern %q: %w", pattern, err)
+		}
+		p.groupBy = append(p.groupBy, g)
+	}
+	return p, nil
 }
 
-// Apply returns the pruned trace, and by how many spans it is smaller. A trace that a collector has pruned stays as it is,
-// because summaries of summaries would have wrong counts.
-func (p *Pruner) Apply(ctx context.Context, otlp []byte) (_ []byte, dropped int, err error) {
-	traces, err := new(ptrace.ProtoUnmarshaler).UnmarshalTraces(otlp)
-	if err != nil || hasAttribute(traces, p.cfg.AggregationAttributePrefix+"is_summary") {
-		return otlp, 0, err
+// ErrPruned says that a trace has a summary already. Summaries of summaries would have wrong counts.
+var ErrPruned = errors.New("the trace was pruned before it arrived")
+
+// Apply returns the pruned trace, and by how many spans it is smaller.
+func (p *Pruner) Apply(ctx context.Context, all Spans) (_ []byte, dropped int, err error) {
+	memory := budget.FromContext(ctx).Part()
+	defer memory.Release()
+	r := &pruning{Pruner: p, memory: memory, parents: map[uint64]*parentSpan{}, leaves: map[leafKey]*bundle{}}
+	if err := all.walk(ctx, nil, r.findParent); err != nil {
+		return nil, 0, err
 	}
-	before := traces.SpanCount()
-	receiver, err := consumer.NewTraces(func(_ context.Context, pruned ptrace.Traces) error {
-		traces = pruned
+	if err := all.walk(ctx, nil, r.count); err != nil {
+		return nil, 0, err
+	}
+	level := r.groupLeaves()
+	for depth := 0; len(level) > 0 && depth != p.parentDepth; depth++ {
+		level = r.groupParents(level)
+	}
+	out := &output{memory: memory}
+	if err := all.walk(ctx, out, func(raw []byte) error { return r.write(raw, out) }); err != nil {
+		return nil, 0, err
+	}
+	return out.b.Append(nil), r.dropped, nil
+}
+
+// pruning holds the state of [Pruner.Apply]. Texts are kept as hashes, so that their size does not matter.
+type pruning struct {
+	*Pruner
+	memory  *budget.Budget
+	parents map[uint64]*parentSpan // by the IDs that some span names as its parent
+	leaves  map[leafKey]*bundle
+	dropped int
+
+	span trace.Span // the current one
+	text []byte
+}
+
+// bundle is a set of spans that are replaced together or not at all: the similar leaves of one parent, or a parent.
+type bundle struct {
+	durations
+	parent  uint64
+	shape   uint64   // a hash of that in which similar spans agree
+	summary *summary // that replaces them; nil if they stay
+}
+
+// parentSpan is a span with children.
+type parentSpan struct {
+	bundle        // has no span if the trace lacks it, and several if they share the ID
+	name   uint64 // a hash
+	kept   int    // children that no summary replaces
+}
+
+type leafKey struct{ parent, shape uint64 }
+
+// sizeBundle is the memory of a bundle with its place in a map.
+const sizeBundle = 256
+
+// findParent is the first pass, which tells the leaves from the other spans.
+func (r *pruning) findParent(raw []byte) error {
+	var s trace.Summary
+	if err := trace.ReadSummary(raw, &s); err != nil {
+		return err
+	}
+	var mark [1]trace.Value
+	if trace.FindSpanAttrs(raw, []string{keyIsSummary}, mark[:]) > 0 && mark[0].Kind == trace.KindBool && mark[0].Bool() {
+		return ErrPruned
+	}
+	if s.ParentID.IsZero() || r.parents[number(s.ParentID)] != nil {
 		return nil
-	})
-	if err != nil {
-		return nil, 0, err
 	}
-	factory := spanpruningprocessor.NewFactory()
-	silent := component.TelemetrySettings{
-		Logger: zap.NewNop(), MeterProvider: metricnoop.NewMeterProvider(), TracerProvider: tracenoop.NewTracerProvider(),
-	}
-	stage, err := factory.CreateTraces(ctx, processor.Settings{ID: component.NewID(factory.Type()), TelemetrySettings: silent}, p.cfg, receiver)
-	if err != nil {
-		return nil, 0, err
-	}
-	if err := errors.Join(stage.ConsumeTraces(ctx, traces), stage.Shutdown(ctx)); err != nil || traces.SpanCount() == before {
-		return otlp, 0, err
-	}
-	otlp, err = new(ptrace.ProtoMarshaler).MarshalTraces(traces)
-	return otlp, before - traces.SpanCount(), err
+	r.parents[number(s.ParentID)] = new(parentSpan)
+	return r.memory.Take(sizeBundle)
 }
 
-func hasAttribute(traces ptrace.Traces, key string) bool {
-	for _, resource := range traces.ResourceSpans().All() {
-		for _, scope := range resource.ScopeSpans().All() {
-			for _, span := range scope.Spans().All() {
-				if _, ok := span.Attributes().Get(key); ok {
-					return true
-				}
+// count is the second pass, which adds each span to its bundle.
+func (r *pruning) count(raw []byte) error {
+	s := &r.span
+	if err := trace.DecodeSpan(raw, s); err != nil {
+		return err
+	}
+	parent := number(s.ParentID)
+	if above := r.parents[parent]; above != nil {
+		above.kept++
+	}
+	if own := r.parents[number(s.SpanID)]; own != nil {
+		own.parent = parent
+		own.shape = r.shape(nil)
+		own.name = xxhash.Sum64(s.Name)
+		own.add(s)
+		return nil
+	}
+	key := leafKey{parent, r.shape(r.groupBy)}
+	if b := r.leaves[key]; b != nil {
+		b.add(s)
+		return nil
+	}
+	r.leaves[key] = &bundle{parent: parent, shape: key.shape}
+	r.leaves[key].add(s)
+	return r.memory.Take(sizeBundle)
+}
+
+// shape returns a hash of the current span, with the attributes whose keys match a pattern.
+func (r *pruning) shape(patterns []glob.Glob) uint64 {
+	s := &r.span
+	b := binary.AppendUvarint(r.text[:0], uint64(s.Kind))
+	b = binary.AppendUvarint(b, uint64(s.StatusCode))
+	for _, text := range [...][]byte{s.Name, s.TraceState} {
+		b = append(binary.AppendUvarint(b, uint64(len(text))), text...)
+	}
+	var chosen []trace.Attr
+	for i := 0; i < len(s.Attrs) && len(patterns) > 0; i++ {
+		key := string(s.Attrs[i].Key)
+		if slices.ContainsFunc(patterns, func(g glob.Glob) bool { return g.Match(key) }) {
+			chosen = append(chosen, s.Attrs[i])
+		}
+	}
+	slices.SortStableFunc(chosen, func(x, y trace.Attr) int { return bytes.Compare(x.Key, y.Key) })
+	for i := range chosen {
+		b = trace.AppendAttr(b, 1, &chosen[i])
+	}
+	r.text = b
+	return xxhash.Sum64(b)
+}
+
+// storedParent returns the parent of a bundle, or nil if the trace does not have it.
+func (r *pruning) storedParent(b *bundle) *parentSpan {
+	if p := r.parents[b.parent]; p != nil && p.spans > 0 {
+		return p
+	}
+	return nil
+}
+
+// groupLeaves replaces the large groups of leaves, and returns the parents of these.
+func (r *pruning) groupLeaves() map[*parentSpan]bool {
+	groups := map[[2]uint64][]*bundle{}
+	for _, b := range r.leaves {
+		key := [2]uint64{b.shape}
+		if p := r.storedParent(b); p != nil {
+			key[1] = p.name
+		}
+		groups[key] = append(groups[key], b)
+	}
+	return r.replace(slices.Collect(maps.Values(groups)), r.minSpans)
+}
+
+// groupParents replaces the similar spans of one level that have no children left, and returns their parents.
+func (r *pruning) groupParents(level map[*parentSpan]bool) map[*parentSpan]bool {
+	groups := map[uint64][]*bundle{}
+	for p := range level {
+		if p.kept == 0 && p.spans == 1 && p.summary == nil && r.storedParent(&p.bundle) != nil {
+			groups[p.shape] = append(groups[p.shape], &p.bundle)
+		}
+	}
+	return r.replace(slices.Collect(maps.Values(groups)), 2)
+}
+
+// replace gives a summary to each group with enough spans, and returns the parents of these spans.
+func (r *pruning) replace(groups [][]*bundle, least int) map[*parentSpan]bool {
+	above := map[*parentSpan]bool{}
+	for _, group := range groups {
+		sum := new(summary)
+		for _, b := range group {
+			sum.merge(&b.durations)
+		}
+		if sum.spans < int64(least) {
+			continue
+		}
+		r.dropped += int(sum.spans) - 1
+		for _, b := range group {
+			b.summary = sum
+			if p := r.storedParent(b); p != nil {
+				p.kept -= int(b.spans)
+				above[p] = true
 			}
 		}
 	}
-	return false
+	return above
+}
+
+// write is the last pass. The slowest span of each group becomes its summary, and keeps its ID.
+func (r *pruning) write(raw []byte, out *output) error {
+	s := &r.span
+	if err := trace.DecodeSpan(raw, s); err != nil {
+		return err
+	}
+	var b *bundle
+	if own := r.parents[number(s.SpanID)]; own != nil {
+		b = &own.bundle
+	} else {
+		b = r.leaves[leafKey{number(s.ParentID), r.shape(r.groupBy)}]
+	}
+	if b == nil || b.summary == nil {
+		return out.add(raw)
+	}
+	sum := b.summary
+	if sum.isWritten || timed(s) != sum.slowest {
+		return nil
+	}
+	sum.isWritten = true
+	if p := r.parents[b.parent]; p != nil && p.summary != nil {
+		binary.BigEndian.PutUint64(s.ParentID[:], p.summary.slowest.id)
+	}
+	sum.describe(s)
+	r.text = trace.AppendSpan(r.text[:0], s)
+	return out.add(r.text)
 }

@@ -12,7 +12,6 @@ type derivedColumns struct {
 	kinds   []uint8
 	spans   []spanInfo         // of the trace being added
 	service func(i int) uint32 // of spans[i]
-	startOf func(i int) int64  // of spans[i]
 
 	// One entry per span, in the order of add. A trace starts at its base.
 	left, right, parent []int32
@@ -78,9 +77,8 @@ func (f *derivedColumns) add(id trace.ID, row int, spans []spanInfo) {
 	f.n += n
 	if f.spans = spans; f.service == nil {
 		f.service = func(i int) uint32 { return f.spans[i].service }
-		f.startOf = func(i int) int64 { return f.spans[i].start }
 	}
-	f.nester.Nest(f.ids[base:f.n], f.parents[base:f.n], f.kinds, f.service, f.startOf,
+	f.nester.Nest(f.ids[base:f.n], f.parents[base:f.n], f.kinds, f.service,
 		f.left[base:f.n], f.right[base:f.n], f.parent[base:f.n])
 	f.traces = append(f.traces, t)
 }

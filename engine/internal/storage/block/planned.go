@@ -50,6 +50,9 @@ func (s *segment) plannedLeaves(needs *readplan.Needs) (out []plannedLeaf) {
 			}
 		}
 	}
+	if extra := s.chunk(ColExtra); extra.Nulls < extra.Values && readsSpanAttrs(needs) { // it has their later values
+		add(ColExtra)
+	}
 	if overflow {
 		add(ColOverflowKey, ColOverflowValue)
 	}
@@ -60,6 +63,11 @@ func (s *segment) plannedLeaves(needs *readplan.Needs) (out []plannedLeaf) {
 		out = slices.DeleteFunc(out, func(p plannedLeaf) bool { return s.hasOnlyKnownKeys(p.leaf, needs) })
 	}
 	return out
+}
+
+func readsSpanAttrs(needs *readplan.Needs) bool {
+	isAttr := func(c readplan.Column) bool { return c.Scope == columnar.ScopeSpan }
+	return needs.Attributes || needs.Overflow || slices.ContainsFunc(needs.Columns, isAttr)
 }
 
 // readsTables reports whether a loop needs more of the tables than services. An attribute without a scope, as in

@@ -117,6 +117,8 @@ func intrinsic(scope columnar.Scope, key string) stored {
 		return stored{ColEvents, columnar.Bytes, asIs}
 	case columnar.KeyLinks:
 		return stored{ColLinks, columnar.Bytes, asIs}
+	case columnar.KeyExtra:
+		return stored{ColExtra, columnar.Bytes, asIs}
 	case columnar.KeyNestedLeft:
 		return stored{ColNestedLeft, columnar.Int, directForm}
 	case columnar.KeyNestedRight:

@@ -11,7 +11,7 @@ import (
 )
 
 // attributes appends the attributes of a span. The first of several with one key
-// counts; the others are stored beside the columns, where no query finds them.
+// goes into its column, and the others into [columnar.KeyExtra].
 func (h *head) attributes(row uint32, attrs []trace.Attr) {
 	code := uint32(0)
 	for i := range attrs {

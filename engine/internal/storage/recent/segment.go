@@ -160,6 +160,8 @@ func (s *segment) intrinsic(key string) (*block.Column, columnar.Type) {
 		return &f[block.ColEvents], columnar.Bytes
 	case columnar.KeyLinks:
 		return &f[block.ColLinks], columnar.Bytes
+	case columnar.KeyExtra:
+		return &f[block.ColExtra], columnar.Bytes
 	}
 	return nil, columnar.Nil
 }

@@ -2,13 +2,17 @@ package recent
 
 import (
 	"bytes"
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"maps"
 	"math"
 	"math/rand"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/columnar"
 	"github.com/ringctl/ringctl/engine/internal/query/metrics"
@@ -150,6 +154,104 @@ func TestShortcutsChangeNoResult(t *testing.T) {
 	testsize.NotShort(t)
 	t.Run("summaries", testSummariesChangeNoResult)
 	t.Run("segments", testSegmentsChangeNoResult)
+}
+
+// Each span lies in the segment of its time, so most segments of a trace are outside the range of the search.
+func TestTracesOfSeveralDaysInMemoryBlocksAndMergedBlocks(t *testing.T) {
+	const hour = int64(time.Hour)
+	found := 0
+	for seed := range 1 + testsize.Of(int64(10)) {
+		r, dir := rand.New(rand.NewSource(seed)), t.TempDir()
+		start := querytest.Epoch - 9*hour
+		traces, err := querytest.OverDays(querytest.Random(seed, 20), seed, start, start+hour)
+		if err != nil {
+			t.Fatal(err)
+		}
+		all := newHead()
+		byTime := &spansByTime{}
+		for _, otlp := range traces {
+			if _, _, err := all.add(otlp, 1); errors.Join(err, trace.Walk(otlp, byTime)) != nil {
+				t.Fatal("the spans cannot be read")
+			}
+		}
+		cols := all.snapshot()
+		memory := []columnar.Source{one{newSegment(cols, 1, all.summarize(cols))}}
+		var blocks []*block.Block
+		var apart []columnar.Source
+		for _, period := range slices.Sorted(maps.Keys(byTime.periods)) {
+			h := newHead()
+			if _, _, err := h.add(byTime.periods[period].Append(nil), 1); err != nil {
+				t.Fatal(err)
+			}
+			b := sealed(t, dir, h.snapshot(), block.WriterOptions{GroupRows: 40})
+			blocks = append(blocks, b)
+			apart = append(apart, b)
+		}
+		merged := []columnar.Source{mergeAll(t, dir, blocks, 300)}
+		for range 20 {
+			req := search.Request{Query: querytest.RandomQuery(r), Start: start, End: start + hour, Limit: 100}
+			want, invalid := querytest.RunSearch(t.Context(), memory, req)
+			if invalid != nil {
+				continue
+			}
+			found += len(want.Traces)
+			for _, sources := range [][]columnar.Source{apart, merged} {
+				got, err := querytest.RunSearch(t.Context(), sources, req)
+				if err != nil || summarize(got) != summarize(want) {
+					t.Fatalf("seed %d, %s in %d blocks: got %v\n%s\nwant\n%s",
+						seed, req.Query, len(sources), err, summarize(got), summarize(want))
+				}
+			}
+		}
+	}
+	if found == 0 {
+		t.Error("no search has found a trace")
+	}
+}
+
+// summarize describes the spansets, roots, times and services of the traces.
+func summarize(r *search.Result) string {
+	if r == nil {
+		return ""
+	}
+	text := querytest.Canonical(r)
+	for _, t := range r.Traces {
+		text += fmt.Sprintln(t.ID, t.RootService, t.RootName, t.Start, t.End, t.Services)
+	}
+	return text
+}
+
+// spansByTime divides spans into periods of three hours.
+type spansByTime struct {
+	periods         map[uint64]*trace.Builder
+	resource, scope trace.Group
+}
+
+func (d *spansByTime) Resource(g *trace.Group) error {
+	d.resource = *g
+	return nil
+}
+
+func (d *spansByTime) Scope(g *trace.Group) error {
+	d.scope = *g
+	return nil
+}
+
+func (d *spansByTime) Span(raw []byte) error {
+	var s trace.Summary
+	if err := trace.ReadSummary(raw, &s); err != nil {
+		return err
+	}
+	if d.periods == nil {
+		d.periods = map[uint64]*trace.Builder{}
+	}
+	period := s.Start / uint64(3*time.Hour)
+	b := cmp.Or(d.periods[period], new(trace.Builder))
+	d.periods[period] = b
+	b.SetResource(&d.resource)
+	b.SetScope(&d.scope)
+	_, err := b.Add(raw)
+	return err
 }
 
 func testSegmentsChangeNoResult(t *testing.T) {

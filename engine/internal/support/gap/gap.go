@@ -41,10 +41,13 @@ const (
 	// Elsewhere says that another installation on the bucket has spans that it has not uploaded. That is no reason to
 	// refuse a result, because a forgotten process or a lost disk would then stop the queries until an operator acts.
 	Elsewhere Code = 11
+	// Unjoined says that some traces were not seen as a whole, because one is too large or because too much is stored to
+	// search it for their other spans. That lasts as long as the data does, so refusing the result would help nobody.
+	Unjoined Code = 12
 )
 
 // OnlyMarks reports whether a result with such a gap is returned even to a client that does not accept partial results.
-func (c Code) OnlyMarks() bool { return c == Rare || c == Elsewhere }
+func (c Code) OnlyMarks() bool { return c == Rare || c == Elsewhere || c == Unjoined }
 
 var descriptions = map[Code]string{
 	Unreadable:   "data cannot be read",
@@ -57,6 +60,7 @@ var descriptions = map[Code]string{
 	Copying:      "replicas are copying spans",
 	Rare:         "rare attributes are left out",
 	Elsewhere:    "another installation has spans",
+	Unjoined:     "traces may lack spans",
 }
 
 // String describes all gaps with the code.

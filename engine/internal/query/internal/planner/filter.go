@@ -22,6 +22,8 @@ type Filter struct {
 	exact     bool           // the condition is also sufficient
 	mostly    bool           // it is sufficient unless spans share an id; see roots.go
 	likely    *Filter        // the whole pipeline if that is one filter with summaries of traces; see likely.go
+	// Window, unless it is zero, is the time in which the span must lie that matches a single condition.
+	Window eval.Window
 }
 
 // NewFilter derives the condition from a pipeline.
@@ -159,7 +161,7 @@ func (c *Filter) traces(s *eval.Scan) (out columnar.Bitmap, read bool, err error
 				return nil, true, err
 			}
 		}
-		out, err = s.TracesOf(hit)
+		out, err = s.TracesWithin(hit, c.Window)
 		return out, true, err
 	}
 	for i, x := range c.list {

@@ -22,13 +22,6 @@ const oversample = 8
 // maxScanned bounds the segments that are scanned in vain before all segments are evaluated.
 const maxScanned = 3
 
-// Window selects the traces with a span in [Start, End], in Unix ns; 0 is open.
-type Window struct{ Start, End int64 }
-
-func (w Window) excludes(start, end int64) bool {
-	return (w.Start != 0 && end < w.Start) || (w.End != 0 && start > w.End)
-}
-
 // Sample holds the results of [Filter.Newest].
 type Sample struct {
 	IDs IDs // nil if there are probably fewer candidates than needed
@@ -42,7 +35,7 @@ type Sample struct {
 // Newest chooses candidates from the newest segments, for a search that needs any limit traces. Matching traces are
 // left out, so the caller must search again without this choice if it yields too few. After an error, only RuledOut is
 // set.
-func (c *Filter) Newest(ctx context.Context, segments []Segment, limit int, w Window) (Sample, error) {
+func (c *Filter) Newest(ctx context.Context, segments []Segment, limit int, w eval.Window) (Sample, error) {
 	want := limit
 	switch {
 	case c.exact:
@@ -134,7 +127,7 @@ type candidateTrace struct {
 }
 
 // addNewest adds the newest traces within the time range of the request until there are want ids.
-func addNewest(s *eval.Scan, traces columnar.Bitmap, w Window, ids IDs, want int) error {
+func addNewest(s *eval.Scan, traces columnar.Bitmap, w eval.Window, ids IDs, want int) error {
 	times, err := s.TraceTimes(traces)
 	if err != nil {
 		return err
@@ -142,7 +135,7 @@ func addNewest(s *eval.Scan, traces columnar.Bitmap, w Window, ids IDs, want int
 	list := make([]candidateTrace, 0, want+1) // the newest so far, newest first
 	for t := range traces.All {
 		start := times.Start(t)
-		if (len(list) == want && start <= list[want-1].start) || w.excludes(start, times.End(t)) {
+		if (len(list) == want && start <= list[want-1].start) || !w.Overlaps(start, times.End(t)) {
 			continue
 		}
 		at := sort.Search(len(list), func(i int) bool { return list[i].start < start })

@@ -28,16 +28,24 @@ type TraceUse struct {
 	Joined    bool // anything else
 }
 
-// TraceMargin is the time around the range of a request in which it reads further spans of its traces.
-const TraceMargin = 30 * time.Minute
+const (
+	// TraceMargin is the least time around the range of a request for which the query-frontend lists blocks, so that
+	// they complete its traces.
+	TraceMargin = 30 * time.Minute
+	// AnyTime is a margin that includes all segments of the sources.
+	AnyTime = 100 * 365 * 24 * time.Hour
+)
 
-// Margin returns how far outside the range of a request a span may lie that the use needs.
+// JoinsSpans reports whether the use needs more of a trace than a test for root spans.
+func (u TraceUse) JoinsSpans() bool { return u.Joined || u.RootNames || u.Times }
+
+// Margin returns how far outside the range of a request the use needs blocks at least.
 func (u TraceUse) Margin() time.Duration {
 	switch u {
 	case TraceUse{}:
 		return 0
 	case TraceUse{RootTest: true}:
-		return time.Duration(columnar.PairWindow)
+		return columnar.PairMargin
 	}
 	return TraceMargin
 }

@@ -120,11 +120,13 @@ func (x *Trace) GetResourceSpans() []*v1.ResourceSpans {
 }
 
 type TraceByIDResponse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Trace         *Trace                 `protobuf:"bytes,1,opt,name=trace,proto3" json:"trace,omitempty"`
-	Metrics       *TraceByIDMetrics      `protobuf:"bytes,2,opt,name=metrics,proto3" json:"metrics,omitempty"`
-	Status        PartialStatus          `protobuf:"varint,3,opt,name=status,proto3,enum=tempopb.PartialStatus" json:"status,omitempty"`
-	Message       string                 `protobuf:"bytes,4,opt,name=message,proto3" json:"message,omitempty"`
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	Trace   *Trace                 `protobuf:"bytes,1,opt,name=trace,proto3" json:"trace,omitempty"`
+	Metrics *TraceByIDMetrics      `protobuf:"bytes,2,opt,name=metrics,proto3" json:"metrics,omitempty"`
+	Status  PartialStatus          `protobuf:"varint,3,opt,name=status,proto3,enum=tempopb.PartialStatus" json:"status,omitempty"`
+	Message string                 `protobuf:"bytes,4,opt,name=message,proto3" json:"message,omitempty"`
+	// 0: not pruned, 1: pruned before the trace arrived, 2: pruned by this lookup.
+	PruneStatus   uint32 `protobuf:"varint,5,opt,name=prune_status,json=pruneStatus,proto3" json:"prune_status,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -185,6 +187,13 @@ func (x *TraceByIDResponse) GetMessage() string {
 		return x.Message
 	}
 	return ""
+}
+
+func (x *TraceByIDResponse) GetPruneStatus() uint32 {
+	if x != nil {
+		return x.PruneStatus
+	}
+	return 0
 }
 
 type TraceByIDMetrics struct {
@@ -1837,12 +1846,13 @@ const file_tempo_proto_rawDesc = "" +
 	"\n" +
 	"\vtempo.proto\x12\atempopb\x1a*opentelemetry/proto/common/v1/common.proto\x1a(opentelemetry/proto/trace/v1/trace.proto\"Z\n" +
 	"\x05Trace\x12Q\n" +
-	"\rresourceSpans\x18\x01 \x03(\v2+.opentelemetry.proto.trace.v1.ResourceSpansR\rresourceSpans\"\xb8\x01\n" +
+	"\rresourceSpans\x18\x01 \x03(\v2+.opentelemetry.proto.trace.v1.ResourceSpansR\rresourceSpans\"\xdb\x01\n" +
 	"\x11TraceByIDResponse\x12$\n" +
 	"\x05trace\x18\x01 \x01(\v2\x0e.tempopb.TraceR\x05trace\x123\n" +
 	"\ametrics\x18\x02 \x01(\v2\x19.tempopb.TraceByIDMetricsR\ametrics\x12.\n" +
 	"\x06status\x18\x03 \x01(\x0e2\x16.tempopb.PartialStatusR\x06status\x12\x18\n" +
-	"\amessage\x18\x04 \x01(\tR\amessage\":\n" +
+	"\amessage\x18\x04 \x01(\tR\amessage\x12!\n" +
+	"\fprune_status\x18\x05 \x01(\rR\vpruneStatus\":\n" +
 	"\x10TraceByIDMetrics\x12&\n" +
 	"\x0einspectedBytes\x18\x01 \x01(\x04R\x0einspectedBytes\"\xc8\x02\n" +
 	"\rSearchRequest\x124\n" +
