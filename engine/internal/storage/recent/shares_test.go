@@ -51,6 +51,8 @@ func executed(ctx context.Context, t *testing.T, req *query.Request, sources []c
 
 // The ids of these traces exceed the room of the process.
 func TestSharesOfIDsGiveTheResultOfAll(t *testing.T) {
+	compared := hourOf(`{ nestedSetParent < 0 } | compare({ status = error })`)
+	compared.Start = querytest.Epoch
 	requests := []query.Request{
 		{Search: &search.Request{Query: `{ name = "a" } !>> { }`, Limit: 5000}},
 		{Search: &search.Request{Query: `{ } | count() < 3`, Limit: 5000}},
@@ -58,7 +60,7 @@ func TestSharesOfIDsGiveTheResultOfAll(t *testing.T) {
 		{Search: &search.Request{Query: `{ } > { } with (most_recent = true)`}},
 		{Metrics: new(hourOf(`{ } | count_over_time() by (rootName, name)`))},
 		{Metrics: new(hourOf(`{ } > { status = error } | count_over_time()`))},
-		{Metrics: new(hourOf(`{ nestedSetParent < 0 } | compare({ status = error })`))},
+		{Metrics: &compared},
 	}
 	ofJob := []dedup.IDRange{
 		{First: trace.ID{1, 3}, Last: trace.ID{1, 20}}, {First: trace.ID{1, 25}, Last: trace.ID{1, 55}},
