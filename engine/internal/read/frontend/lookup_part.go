@@ -91,7 +91,7 @@ const (
 	prunedByLookup
 )
 
-// reduction says what a part of a trace leaves out.
+// reduction lists what a part of a trace leaves out.
 type reduction struct {
 	omitted []string
 	pruned  pruneStatus

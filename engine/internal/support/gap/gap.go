@@ -42,7 +42,7 @@ const (
 	// refuse a result, because a forgotten process or a lost disk would then stop the queries until an operator acts.
 	Elsewhere Code = 11
 	// Unjoined says that some traces were not seen as a whole, because one is too large or because too much is stored to
-	// search it for their other spans. That lasts as long as the data does, so refusing the result would help nobody.
+	// search it for their other spans. That lasts as long as the data does, so a refused query would fail on every retry.
 	Unjoined Code = 12
 )
 
