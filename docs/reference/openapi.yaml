@@ -2811,6 +2811,8 @@ components:
           additionalProperties:
             type: string
           type: object
+        catchingUp:
+          type: boolean
         checks:
           items:
             additionalProperties: false
@@ -2852,6 +2854,8 @@ components:
             - "null"
             - array
         flushRequested:
+          type: boolean
+        hasRecorded:
           type: boolean
         https:
           type: boolean

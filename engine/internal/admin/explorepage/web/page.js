@@ -133,7 +133,7 @@ async function copy(text) {
 
 /** @param {string} id of a trace */
 async function download(id) {
-  const response = await request(`api/v2/traces/${id}`);
+  const response = await request(`api/v2/traces/${id}?span_pruning=false`);
   if (!response.ok) throw new Error(`status ${response.status}`);
   const href = URL.createObjectURL(await response.blob());
   Object.assign(document.createElement('a'), { href, download: `trace-${id}.json` }).click();
