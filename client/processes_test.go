@@ -47,7 +47,7 @@ func TestARetiredSeedIsNoFailedNode(t *testing.T) {
 	c := dial(t, client.Config{Seeds: append(cluster.Seeds(), "127.0.0.1:1"), HeartbeatTimeout: time.Hour})
 	must(t, cluster.Put(ingester, clienttest.Ring("node", 3, 8, time.Now())))
 	if _, err := c.Views(t.Context()); err != nil {
-		t.Errorf("got %v for a cluster that misses nobody", err)
+		t.Errorf("got %v for a cluster with all its nodes", err)
 	}
 	must(t, cluster.Put(ingester, clienttest.Ring("absent", 1, 8, time.Now().Add(-2*time.Hour))))
 	if _, err := c.Views(t.Context()); err == nil {

@@ -22,7 +22,7 @@ func TestOnlyAnEarlyForgetCanBeForced(t *testing.T) {
 	}
 }
 
-// TestAnEarlyForgetIsCheckedAgain checks that nobody has to force, or to reopen the dialog, once the wait is over.
+// TestAnEarlyForgetIsCheckedAgain checks that the dialog asks for no force once the wait is over.
 func TestAnEarlyForgetIsCheckedAgain(t *testing.T) {
 	until := time.Now()
 	d := screen.NewDialog(screen.NewChange(client.Forget, "collectors/ring", "ingester-1"))

@@ -53,12 +53,23 @@ func (s *Snapshot) Processes() []ProcessSummary {
 		list.addResponse(process)
 	}
 	for i := range s.Nodes {
-		list.addNode(&s.Nodes[i])
+		if n := &s.Nodes[i]; !s.hasFailed(n) {
+			list.addNode(n)
+		}
 	}
 	for _, r := range s.ringsByImportance() {
 		list.addTombstones(r)
 	}
 	return list.sorted()
+}
+
+// hasFailed reports whether a node that gossip still lists as running is known to have ended or to hang.
+func (s *Snapshot) hasFailed(n *Node) bool {
+	contact := s.Probes().Failed[n.Addr]
+	if contact == 0 && s.contents != nil {
+		contact = s.contents.options.Failed[n.Addr]
+	}
+	return n.Running() && (contact == Refused || contact == Unresponsive)
 }
 
 // ringsByImportance returns the rings that are in use, those that store data first.

@@ -31,7 +31,7 @@ func (g *Gossip) Survey(ctx context.Context, limit int, build Builder) (*Survey,
 	first := r.finish(view)
 	r.first = first.snapshot
 	r.pullListed(ctx, first)
-	isWhole := len(r.failed) == 0 && lacksNobody(first.snapshot)
+	isWhole := len(r.failed) == 0 && hasAllNodes(first.snapshot)
 	// A seed that the first view does not list is behind a tunnel or in another island. With several seeds, or if nodes
 	// cannot be reached at their own address, it is read as well, and so are the nodes it lists.
 	for _, seed := range seeds {
@@ -44,7 +44,7 @@ func (g *Gossip) Survey(ctx context.Context, limit int, build Builder) (*Survey,
 			if err != nil {
 				// Charts declare the gossip port also for components that never listen on it. Such a pod has no view.
 				isDeclaredOnly := g.Discover != nil && transport.Refused(err)
-				// Lists of seeds outlive machines. If the cluster misses nobody, a silent address is not one of its nodes.
+				// Lists of seeds outlive machines. If no node is missing, a silent address is no part of the cluster.
 				isRetired := isWhole && isSilence(err)
 				if !isDeclaredOnly && !isRetired {
 					r.failed[seed] = err
@@ -60,8 +60,8 @@ func (g *Gossip) Survey(ctx context.Context, limit int, build Builder) (*Survey,
 	return r.result()
 }
 
-// lacksNobody reports whether a view has rings, and neither a failed node nor a failed instance.
-func lacksNobody(s *model.Snapshot) bool {
+// hasAllNodes reports whether a view has rings, and neither a failed node nor a failed instance.
+func hasAllNodes(s *model.Snapshot) bool {
 	hasFailed := func(n model.Node) bool { return !n.Guest && (n.State == "suspect" || n.State == "dead") }
 	isDegraded := func(r model.Ring) bool { return r.HealthyCount < len(r.Instances) }
 	return len(s.Rings) > 0 && !slices.ContainsFunc(s.Nodes, hasFailed) && !slices.ContainsFunc(s.Rings, isDegraded)

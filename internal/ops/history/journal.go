@@ -163,7 +163,7 @@ type Journal struct {
 	base   int // the bytes of the first snapshot
 }
 
-// Resume starts the journal again after a time in which nobody has watched the cluster. lastWatched is the start of
+// Resume starts the journal again after a time in which no process has watched the cluster. lastWatched is the start of
 // that time, or the zero time if it is unknown.
 func (j *Journal) Resume(lastWatched time.Time) {
 	*j = Journal{unwatchedSince: new(lastWatched.UTC())}

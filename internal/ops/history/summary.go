@@ -72,7 +72,7 @@ func isShortWarning(start, end model.Event) bool {
 	return isWarning && verdictOf(end) == string(model.OK) && end.At.Sub(start.At) < shortestWarning
 }
 
-// phase is what a summary distinguishes of the states of a process.
+// phase groups the states of a process for a summary.
 type phase int
 
 const (

@@ -44,7 +44,7 @@ type Arrivals struct {
 	Spans     []MatchedSpan
 }
 
-// sighting is what a follower has last told about a trace.
+// sighting holds the figures with which a follower has last returned a trace.
 type sighting struct {
 	duration            Millis
 	rootless, hasErrors bool
