@@ -21,8 +21,8 @@ nav:
       - What they are: project/README.md
       - recipes/install.md
       - tutorials/demo.md
-      - tutorials/loki-mimir.md
       - tutorials/your-cluster.md
+      - tutorials/loki-mimir.md
       - tutorials/tempod.md
       - tutorials/*
       - recipes/practice.md
@@ -48,6 +48,7 @@ nav:
   - Explanations: [explanations/concepts.md, explanations/*]
   - Commands: [commands/ringctl.md, commands/*]
   - Reference:
+      - glossary.md
       - reference/*
       - Doctor findings: [doctor/README.md, doctor/*]
       - project/CHANGELOG.md
