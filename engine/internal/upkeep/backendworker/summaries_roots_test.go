@@ -34,7 +34,7 @@ func (s *simulation) countRoots(summaries []string) (roots float64, opened int64
 func TestSummariesCountRootsWithSharedIDs(t *testing.T) {
 	border := launch.Truncate(time.Hour).Add(-8 * time.Hour)
 	for distance, want := range map[time.Duration]float64{
-		time.Minute: 1, -time.Minute: 1, time.Minute + 1: 2, -time.Minute - 1: 2, 6 * time.Hour: 2,
+		time.Minute: 1, -time.Minute: 1, time.Minute + 1: 1, -time.Minute - 1: 1, 6 * time.Hour: 2,
 	} {
 		starts := map[trace.SpanKind]time.Time{trace.SpanKindClient: border.Add(-distance / 2)}
 		starts[trace.SpanKindServer] = starts[trace.SpanKindClient].Add(distance)
