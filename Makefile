@@ -62,8 +62,10 @@ test-long: build ## run the tests of PACKAGES (default: all) in full
 race: ## run all tests with the race detector
 	CGO_ENABLED=1 $(GO) test -race -timeout $(TIMEOUT) ./...
 
+# The chart's list of keys is derived from the pages, so it comes last.
 reference: ## regenerate docs/reference from the code
-	RINGCTL_TEST_LONG=1 $(GO) test ./engine/internal/app/config ./engine/internal/app/tempoconfig ./engine/internal/app/assembly -run '^TestReference' -rewrite
+	RINGCTL_TEST_LONG=1 $(GO) test ./engine/internal/app/{config,tempoconfig,assembly} -run '^TestReference' -skip ChartKeys -rewrite
+	RINGCTL_TEST_LONG=1 $(GO) test ./engine/internal/app/config -run '^TestReferenceOfChartKeys' -rewrite
 
 site: build ## build the manual as a site with search in build/site (needs Python); a broken link is an error
 	test -x build/python/bin/pip || python3 -m venv --clear build/python

@@ -11,7 +11,7 @@ keys:
     provider:
       compaction:
         backoff: {max_period: any, max_retries: any, min_period: any}
-        compaction: {block_retention: duration, compacted_block_retention: duration, compaction_cycle: duration, compaction_settle: duration, compaction_window: duration, convert_tempo_blocks: switch, max_block_bytes: any, max_compaction_objects: any, max_compaction_spans: number, max_input_blocks: number, max_time_per_tenant: any, min_free_disk_percent: number, remove_copies_after: duration, retention_concurrency: any, v2_in_buffer_bytes: any, v2_out_buffer_bytes: any, v2_prefetch_traces_count: any}
+        compaction: {block_retention: duration, compacted_block_retention: duration, compaction_cycle: duration, compaction_settle: duration, compaction_window: duration, convert_tempo_blocks: switch, max_block_bytes: any, max_compaction_objects: any, max_compaction_spans: number, max_input_blocks: number, max_time_per_tenant: any, min_free_disk_percent: number, remove_copies_after: duration, retention_block_concurrency: any, retention_concurrency: any, v2_in_buffer_bytes: any, v2_out_buffer_bytes: any, v2_prefetch_traces_count: any}
         max_compaction_level: any
         max_input_blocks: any
         max_jobs_per_tenant: any
@@ -33,6 +33,8 @@ keys:
       grpc_compression: any
       initial_connection_window_size: any
       initial_stream_window_size: any
+      keepalive_time: any
+      keepalive_timeout: any
       max_recv_msg_size: any
       max_send_msg_size: any
       rate_limit: any
@@ -48,7 +50,7 @@ keys:
   backend_worker:
     backend_scheduler_addr: any
     backoff: {max_period: any, max_retries: any, min_period: any}
-    compaction: {block_retention: duration, compacted_block_retention: duration, compaction_cycle: duration, compaction_settle: duration, compaction_window: duration, convert_tempo_blocks: switch, max_block_bytes: any, max_compaction_objects: any, max_compaction_spans: number, max_input_blocks: number, max_time_per_tenant: any, min_free_disk_percent: number, remove_copies_after: duration, retention_concurrency: any, v2_in_buffer_bytes: any, v2_out_buffer_bytes: any, v2_prefetch_traces_count: any}
+    compaction: {block_retention: duration, compacted_block_retention: duration, compaction_cycle: duration, compaction_settle: duration, compaction_window: duration, convert_tempo_blocks: switch, max_block_bytes: any, max_compaction_objects: any, max_compaction_spans: number, max_input_blocks: number, max_time_per_tenant: any, min_free_disk_percent: number, remove_copies_after: duration, retention_block_concurrency: any, retention_concurrency: any, v2_in_buffer_bytes: any, v2_out_buffer_bytes: any, v2_prefetch_traces_count: any}
     concurrent_merges: number
     finish_on_shutdown_timeout: any
     max_backup_age: duration
@@ -107,7 +109,7 @@ keys:
       roles: any
       store_probability: any
   compactor:
-    compaction: {block_retention: duration, compacted_block_retention: duration, compaction_cycle: duration, compaction_settle: duration, compaction_window: duration, convert_tempo_blocks: switch, max_block_bytes: any, max_compaction_objects: any, max_compaction_spans: number, max_input_blocks: number, max_time_per_tenant: any, min_free_disk_percent: number, remove_copies_after: duration, retention_concurrency: any, v2_in_buffer_bytes: any, v2_out_buffer_bytes: any, v2_prefetch_traces_count: any}
+    compaction: {block_retention: duration, compacted_block_retention: duration, compaction_cycle: duration, compaction_settle: duration, compaction_window: duration, convert_tempo_blocks: switch, max_block_bytes: any, max_compaction_objects: any, max_compaction_spans: number, max_input_blocks: number, max_time_per_tenant: any, min_free_disk_percent: number, remove_copies_after: duration, retention_block_concurrency: any, retention_concurrency: any, v2_in_buffer_bytes: any, v2_out_buffer_bytes: any, v2_prefetch_traces_count: any}
     disabled: switch
     override_ring_key: any
     ring:
@@ -142,7 +144,7 @@ keys:
         endpoints: any
         tls: {cert_file: any, insecure: switch}
     ingester_write_path_enabled: any
-    kafka_config: {address: any, api_versions_max_version: any, auto_create_topic_default_partitions: any, auto_create_topic_enabled: any, client_id: any, client_rack: any, consumer_group: any, consumer_group_lag_metric_update_interval: any, consumer_group_offset_commit_interval: any, dial_timeout: any, disable_kafka_telemetry: any, last_produced_offset_retry_timeout: any, max_consumer_lag_at_startup: any, max_decompress_batch_bytes: any, producer_compression: any, producer_max_buffered_bytes: any, producer_max_record_size_bytes: any, sasl_mechanism: any, sasl_msk_iam_access_key: any, sasl_msk_iam_file_path: any, sasl_msk_iam_http_socket_path: any, sasl_msk_iam_http_socket_timeout: any, sasl_msk_iam_secret_key: any, sasl_msk_iam_session_token: any, sasl_msk_iam_user_agent: any, sasl_oauthbearer_extensions: any, sasl_oauthbearer_file_path: any, sasl_oauthbearer_http_socket_path: any, sasl_oauthbearer_http_socket_timeout: any, sasl_oauthbearer_token: any, sasl_oauthbearer_zid: any, sasl_password: any, sasl_username: any, target_consumer_lag_at_startup: any, tls_ca_path: any, tls_cert_path: any, tls_cipher_suites: any, tls_enabled: any, tls_insecure_skip_verify: any, tls_key_path: any, tls_min_version: any, tls_server_name: any, topic: any, write_timeout: any}
+    kafka_config: {address: any, api_versions_max_version: any, auto_create_topic_default_partitions: any, auto_create_topic_enabled: any, client_id: any, client_rack: any, consumer_group: any, consumer_group_lag_metric_update_interval: any, consumer_group_offset_commit_interval: any, dial_timeout: any, disable_kafka_telemetry: any, last_produced_offset_retry_timeout: any, max_consumer_lag_at_startup: any, max_decompress_batch_bytes: any, producer_batch_max_bytes: any, producer_compression: any, producer_linger: any, producer_max_buffered_bytes: any, producer_max_record_size_bytes: any, sasl_mechanism: any, sasl_msk_iam_access_key: any, sasl_msk_iam_file_path: any, sasl_msk_iam_http_socket_path: any, sasl_msk_iam_http_socket_timeout: any, sasl_msk_iam_secret_key: any, sasl_msk_iam_session_token: any, sasl_msk_iam_user_agent: any, sasl_oauthbearer_extensions: any, sasl_oauthbearer_file_path: any, sasl_oauthbearer_http_socket_path: any, sasl_oauthbearer_http_socket_timeout: any, sasl_oauthbearer_token: any, sasl_oauthbearer_zid: any, sasl_password: any, sasl_username: any, target_consumer_lag_at_startup: any, tls_ca_path: any, tls_cert_path: any, tls_cipher_suites: any, tls_enabled: any, tls_insecure_skip_verify: any, tls_key_path: any, tls_min_version: any, tls_server_name: any, topic: any, write_timeout: any}
     kafka_write_path_enabled: any
     log_discarded_spans: {enabled: any, filter_by_status_error: any, include_all_attributes: any}
     log_received_spans: {enabled: switch, filter_by_status_error: switch, include_all_attributes: switch}
@@ -385,7 +387,7 @@ keys:
   http_api_prefix: any
   ingest:
     enabled: any
-    kafka: {abandon_topic: any, address: any, api_versions_max_version: any, auto_create_topic_default_partitions: number, auto_create_topic_enabled: switch, client_id: any, client_rack: any, compression: any, consumer_group: any, consumer_group_lag_metric_update_interval: any, consumer_group_offset_commit_interval: any, consumer_group_prefix: any, crowded_section_duration: duration, dial_timeout: duration, disable_kafka_telemetry: any, foreign_topic: any, last_produced_offset_retry_timeout: any, max_consumer_lag_at_startup: any, max_decompress_batch_bytes: any, producer_compression: any, producer_max_buffered_bytes: number, producer_max_record_size_bytes: number, replicated_by_storage: switch, sasl_mechanism: any, sasl_msk_iam_access_key: any, sasl_msk_iam_file_path: any, sasl_msk_iam_http_socket_path: any, sasl_msk_iam_http_socket_timeout: duration, sasl_msk_iam_region: any, sasl_msk_iam_secret_key: any, sasl_msk_iam_session_token: any, sasl_msk_iam_user_agent: any, sasl_oauthbearer_extensions: any, sasl_oauthbearer_file_path: any, sasl_oauthbearer_http_socket_path: any, sasl_oauthbearer_http_socket_timeout: duration, sasl_oauthbearer_token: any, sasl_oauthbearer_token_file: any, sasl_oauthbearer_zid: any, sasl_password: any, sasl_username: any, section_duration: duration, target_consumer_lag_at_startup: any, tls_ca_path: any, tls_cert_path: any, tls_cipher_suites: any, tls_enabled: switch, tls_insecure_skip_verify: switch, tls_key_path: any, tls_min_version: any, tls_server_name: any, topic: any, write_timeout: duration}
+    kafka: {abandon_topic: any, address: any, api_versions_max_version: any, auto_create_topic_default_partitions: number, auto_create_topic_enabled: switch, client_id: any, client_rack: any, compression: any, consumer_group: any, consumer_group_lag_metric_update_interval: any, consumer_group_offset_commit_interval: any, consumer_group_prefix: any, crowded_section_duration: duration, dial_timeout: duration, disable_kafka_telemetry: any, foreign_topic: any, last_produced_offset_retry_timeout: any, max_consumer_lag_at_startup: any, max_decompress_batch_bytes: any, producer_batch_max_bytes: any, producer_compression: any, producer_linger: any, producer_max_buffered_bytes: number, producer_max_record_size_bytes: number, replicated_by_storage: switch, sasl_mechanism: any, sasl_msk_iam_access_key: any, sasl_msk_iam_file_path: any, sasl_msk_iam_http_socket_path: any, sasl_msk_iam_http_socket_timeout: duration, sasl_msk_iam_region: any, sasl_msk_iam_secret_key: any, sasl_msk_iam_session_token: any, sasl_msk_iam_user_agent: any, sasl_oauthbearer_extensions: any, sasl_oauthbearer_file_path: any, sasl_oauthbearer_http_socket_path: any, sasl_oauthbearer_http_socket_timeout: duration, sasl_oauthbearer_token: any, sasl_oauthbearer_token_file: any, sasl_oauthbearer_zid: any, sasl_password: any, sasl_username: any, section_duration: duration, target_consumer_lag_at_startup: any, tls_ca_path: any, tls_cert_path: any, tls_cipher_suites: any, tls_enabled: switch, tls_insecure_skip_verify: switch, tls_key_path: any, tls_min_version: any, tls_server_name: any, topic: any, write_timeout: duration}
   ingester:
     complete_block_timeout: duration
     concurrent_flushes: any
@@ -454,6 +456,8 @@ keys:
       grpc_compression: any
       initial_connection_window_size: any
       initial_stream_window_size: any
+      keepalive_time: any
+      keepalive_timeout: any
       max_recv_msg_size: any
       max_send_msg_size: any
       rate_limit: any
@@ -601,6 +605,8 @@ keys:
       grpc_compression: any
       initial_connection_window_size: any
       initial_stream_window_size: any
+      keepalive_time: any
+      keepalive_timeout: any
       max_recv_msg_size: any
       max_send_msg_size: any
       rate_limit: any
@@ -626,6 +632,8 @@ keys:
     bind_addr: any
     bind_port: number
     broadcast_timeout_for_local_updates_on_shutdown: duration
+    cas_retry_max_backoff: any
+    cas_retry_min_backoff: any
     cluster_label: any
     cluster_label_verification_disabled: switch
     cluster_labels_accepted: any
@@ -861,6 +869,8 @@ keys:
       grpc_compression: any
       initial_connection_window_size: any
       initial_stream_window_size: any
+      keepalive_time: any
+      keepalive_timeout: any
       max_recv_msg_size: any
       max_send_msg_size: any
       rate_limit: any
@@ -981,10 +991,14 @@ keys:
         max_bytes_per_tag_values_query: number
         max_condition_groups_per_tag_query: any
         max_metrics_duration: any
+        max_metrics_scanned_bytes: any
         max_query_bytes: number
         max_search_duration: any
+        max_search_scanned_bytes: any
         metrics_extrapolate: any
         metrics_spanonly_fetch: any
+        min_metrics_duration: any
+        min_search_duration: any
         query_budget: {burst: any, mode: any, rate: any}
         span_pruning_awareness: any
         span_pruning_enabled: switch
@@ -992,9 +1006,12 @@ keys:
       storage: {parquet_dedicated_columns: any}
     enable_legacy_overrides: any
     engine_bytes_tracking: any
+    forwarder_queue_size: any
+    forwarder_workers: any
     forwarders: any
     ingestion_artificial_delay: any
     ingestion_burst_size_bytes: number
+    ingestion_creation_grace_period: any
     ingestion_max_attribute_bytes: number
     ingestion_rate_limit_bytes: number
     ingestion_rate_strategy: any
@@ -1008,8 +1025,10 @@ keys:
     max_condition_groups_per_tag_query: any
     max_global_traces_per_user: number
     max_metrics_duration: any
+    max_metrics_scanned_bytes: any
     max_search_bytes_per_trace: any
     max_search_duration: any
+    max_search_scanned_bytes: any
     max_traces_per_user: number
     metrics_extrapolate: any
     metrics_generator_client: any
@@ -1050,6 +1069,7 @@ keys:
         attributes: {key: any, value: any}
         match_type: any
     metrics_generator_processor_service_graphs_histogram_buckets: any
+    metrics_generator_processor_service_graphs_max_items: number
     metrics_generator_processor_service_graphs_peer_attributes: any
     metrics_generator_processor_service_graphs_span_multiplier_key: any
     metrics_generator_processor_span_metrics_dimension_mappings: {join: any, name: any, source_labels: any}
@@ -1077,9 +1097,14 @@ keys:
     metrics_generator_span_name_sanitization: any
     metrics_generator_trace_id_label_name: any
     metrics_spanonly_fetch: any
+    min_metrics_duration: any
+    min_search_duration: any
     parquet_dedicated_columns: any
     per_tenant_override_config: any
     per_tenant_override_period: duration
+    query_budget_burst: any
+    query_budget_mode: any
+    query_budget_rate: any
     search_tags_allow_list: any
     span_pruning_awareness: any
     span_pruning_enabled: switch
@@ -1105,6 +1130,7 @@ keys:
           insecure_skip_verify: switch
           list_blocks_concurrency: any
           max_idle_connections: any
+          max_idle_connections_per_host: any
           max_retries: number
           metadata: any
           native_aws_auth_enabled: switch
@@ -1148,6 +1174,8 @@ keys:
         grpc_compression: any
         initial_connection_window_size: any
         initial_stream_window_size: any
+        keepalive_time: any
+        keepalive_timeout: any
         max_recv_msg_size: any
         max_send_msg_size: any
         rate_limit: any
@@ -1208,7 +1236,7 @@ keys:
     default_result_limit: number
     default_spans_per_span_set: number
     job_cost:
-      calibration: {enabled: any}
+      calibration: {enabled: any, max_factor: any, min_factor: any}
       live_store_cost: any
     log_queries: switch
     log_queries_longer_than: duration
@@ -1366,6 +1394,7 @@ keys:
         insecure_skip_verify: switch
         list_blocks_concurrency: any
         max_idle_connections: any
+        max_idle_connections_per_host: any
         max_retries: number
         metadata: any
         native_aws_auth_enabled: switch
