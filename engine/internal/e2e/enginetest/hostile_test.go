@@ -113,6 +113,8 @@ var commandArgs = map[string]string{
 	"ringctl-partition": "", "ringctl-partition-owner": "", "ringctl-plan": "", "ringctl-plan-apply": "", "ringctl-plan-undo": "", "ringctl-top": "", "ringctl-version": "",
 
 	"ringctl-explain-finding": "",
+	"ringctl-exit-codes":      "",
+	"ringctl-processes":       "processes -o wide",
 	"ringctl-can-stop":        "can-stop tempod-0", "ringctl-doctor": "doctor --repair", "ringctl-explain-member": "explain member ingester tempod-0",
 	"ringctl-explain-partition": "explain partition 0", "ringctl-explain-quorum": "explain quorum ingester", "ringctl-forget": "forget ingester --state unhealthy --dry-run",
 	"ringctl-generators": "generators", "ringctl-history-record": "history record " + os.DevNull + " --observe --for 1ms", "ringctl-lookup": "lookup 0102030405060708090a0b0c0d0e0f10",
