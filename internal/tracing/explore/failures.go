@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/ringctl/ringctl/internal/tracing/tracetree"
 )
@@ -30,11 +31,36 @@ var anyFailure = "(" + markedFailure + " || (" + unmarkedFailure + "))"
 // FailedIn returns the condition for the failed spans of a range. People read and edit that condition, so it names
 // status codes only if a server in the range has left a 5xx unmarked.
 func FailedIn(ctx context.Context, api API, r Range) string {
-	found, err := newSession(api, r).instant(ctx, filter(unmarkedFailure)+" | count_over_time()")
-	if err != nil || slices.ContainsFunc(found, func(w wireSeries) bool { return w.Value > 0 }) {
+	s := newSession(api, r)
+	found := s.countUnmarked(ctx, filter(unmarkedFailure)+" | count_over_time()", 0)
+	if hasCounts(found) || s.coverage().Partial {
 		return anyFailure // which is right in every range
 	}
 	return markedFailure
+}
+
+// countUnmarked runs a query that counts unmarked failures. The other figures are worth showing without them, so an
+// error only makes the result partial.
+//
+// No summary has status codes, so a server may refuse to scan a long range that it answers otherwise. The end of the
+// range then shows whether the senders leave failures unmarked at all. Only if they do, the result is partial.
+func (s *session) countUnmarked(ctx context.Context, query string, step time.Duration) []Series {
+	found, err := s.series(ctx, query, step)
+	if limit := LongestRange(err); limit > 0 {
+		end := newSession(s.api, Range{s.end.Add(-limit / 2), s.end}) // half, because a server adds steps at both ends
+		found, err = end.series(ctx, query, step)
+		if hasCounts(found) {
+			s.miss("the 5xx of servers that set no status, before " + end.start.UTC().Format(time.RFC3339))
+		}
+	}
+	if err != nil {
+		s.miss("the 5xx of servers that set no status (" + err.Error() + ")")
+	}
+	return found
+}
+
+func hasCounts(all []Series) bool {
+	return slices.ContainsFunc(all, func(s Series) bool { return total(s.Points) > 0 })
 }
 
 // unmarkedAmong limits a query that is one pair of braces to the unmarked failures.

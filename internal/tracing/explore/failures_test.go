@@ -39,6 +39,15 @@ func TestAServersUnmarked5xxIsAFailure(t *testing.T) {
 		if len(list.Rows) != 1 || list.Rows[0].Errors != int64(want) {
 			t.Errorf("%s: got %+v, want %d errors", tenant, list.Rows, want)
 		}
+		week := explore.Range{Start: within.End.Add(-7 * 24 * time.Hour), End: within.End}
+		o, err := explore.Survey(t.Context(), api, explore.SurveyRequest{Range: week})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if o.Total.Errors != int64(want) || o.Partial != (want > 1) {
+			t.Errorf("%s: got %d errors in a week, which is too long for a scan, and %q missing", tenant, o.Total.Errors,
+				o.Missing)
+		}
 		tree, err := api.Get(t.Context(), treetest.ID(1))
 		if err != nil || tree.Errors != want {
 			t.Errorf("%s: got %+v and %v, want %d errors", tenant, tree, err, want)

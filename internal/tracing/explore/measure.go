@@ -81,7 +81,10 @@ func (s *session) countRequests(ctx context.Context, scope Scope, step time.Dura
 func (m *measurement) count(ctx context.Context) (err error) {
 	var steps, totals, unmarked []Series
 	unmarkedQuery := unmarkedAmong(m.spans) + " | count_over_time() by (" + m.key + ")" + m.hint
-	tasks := []task{m.into(&steps, m.countQuery(), m.step), m.into(&unmarked, unmarkedQuery, 0)}
+	tasks := []task{m.into(&steps, m.countQuery(), m.step), func(ctx context.Context) error {
+		unmarked = m.countUnmarked(ctx, unmarkedQuery, 0)
+		return ctx.Err()
+	}}
 	if r := (Range{m.start, m.end}); r.widened(m.step) == r {
 		err = together(ctx, tasks...)
 		totals = steps
@@ -89,16 +92,14 @@ func (m *measurement) count(ctx context.Context) (err error) {
 		err = together(ctx, append(tasks, m.into(&totals, m.countQuery(), 0))...)
 	}
 	m.addCounts(steps, totals)
-	hasUnmarked := slices.ContainsFunc(unmarked, func(s Series) bool { return total(s.Points) > 0 })
-	if err != nil || !hasUnmarked {
+	if err != nil || !hasCounts(unmarked) {
 		return err
 	}
 	m.update(unmarked, func(row *Service, series Series) { row.Errors += int64(math.Round(total(series.Points))) })
-	steps, err = m.series(ctx, unmarkedQuery, m.step)
-	m.update(steps, func(row *Service, series Series) {
+	m.update(m.countUnmarked(ctx, unmarkedQuery, m.step), func(row *Service, series Series) {
 		row.ErrorsOverTime = added(m.step, row.ErrorsOverTime, series.Points)
 	})
-	return err
+	return ctx.Err()
 }
 
 func (m *measurement) addCounts(steps, totals []Series) {

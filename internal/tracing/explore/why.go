@@ -126,10 +126,10 @@ func (s *traceSource) Loads(ctx context.Context) ([]origin.Load, error) {
 	err := together(ctx, s.into(&counts, filter(isRequest)+" | count_over_time() by ("+by+", status)", step),
 		s.into(&durations, filter(isRequest)+" | avg_over_time(duration) by ("+by+")", step),
 		func(ctx context.Context) error {
-			if !s.hasUnmarked() {
-				return nil
+			if s.hasUnmarked() {
+				unmarked = s.countUnmarked(ctx, filter(unmarkedFailure)+" | count_over_time() by ("+by+")", step)
 			}
-			return s.into(&unmarked, filter(unmarkedFailure)+" | count_over_time() by ("+by+")", step)(ctx)
+			return ctx.Err()
 		})
 	if err != nil {
 		s.miss("the metrics that show rare errors and silent services (" + err.Error() + ")")
