@@ -148,15 +148,16 @@ func (a *OperatorAPI) put(r *http.Request) (any, error) {
 	}
 	record.Subject = "tenant " + added[0].Tenant
 	record.After = describe(added)
-	err = a.Audit(r.Context(), record, func(*ringapi.Audit) error {
-		return a.Store.change(r.Context(), func(all []traceapi.Override) ([]traceapi.Override, error) {
+	ctx := r.Context()
+	err = a.Audit(ctx, record, func(*ringapi.Audit) error {
+		return a.Store.change(ctx, func(all []traceapi.Override) ([]traceapi.Override, error) {
 			for _, o := range added {
 				all = append(slices.DeleteFunc(all, hasID(o.ID)), o)
 			}
 			return all, a.checkLimits(all, added[0])
 		})
 	})
-	return a.announce(r.Context(), added, err)
+	return a.announce(ctx, added, err)
 }
 
 func hasID(id string) func(traceapi.Override) bool {
@@ -236,8 +237,9 @@ func (a *OperatorAPI) lift(r *http.Request) (any, error) {
 	record.Action = "lift-override"
 	record.Subject = fmt.Sprintf("override %.40s", id)
 	var lifted []traceapi.Override
-	err = a.Audit(r.Context(), record, func(rec *ringapi.Audit) error {
-		return a.Store.change(r.Context(), func(all []traceapi.Override) ([]traceapi.Override, error) {
+	ctx := r.Context()
+	err = a.Audit(ctx, record, func(rec *ringapi.Audit) error {
+		return a.Store.change(ctx, func(all []traceapi.Override) ([]traceapi.Override, error) {
 			i := slices.IndexFunc(all, hasID(id))
 			if i < 0 {
 				return nil, &ringapi.Error{Code: ringapi.CodeNotFound, Subject: r.PathValue("overrideID"),
@@ -249,7 +251,7 @@ func (a *OperatorAPI) lift(r *http.Request) (any, error) {
 			return slices.Delete(all, i, i+1), nil
 		})
 	})
-	return a.announce(r.Context(), lifted, err)
+	return a.announce(ctx, lifted, err)
 }
 
 // announce tells the other processes of a change unless it has failed, and returns the response.
