@@ -1280,6 +1280,7 @@ keys:
       throughput_bytes_slo: number
       timeout: any
     skip_ast_transformations: any
+    span_pruning_enabled_by_default: switch
     tolerate_failed_blocks: any
     trace_by_id: {blocks_per_shard: any, concurrent_shards: any, duration_slo: duration, external_enabled: any, hedge_requests_at: any, hedge_requests_up_to: any, query_shards: any, span_pruning_enabled: any, span_pruning_enabled_by_default: switch, throughput_bytes_slo: number}
     url_deny_list: is not supported; block these URLs in a gateway

@@ -108,7 +108,7 @@ func (e *Engine) openFrontend() error {
 		DefaultLimit: c.DefaultLimit, MaxLimit: c.MaxLimit, Memory: e.memory.queries,
 		MaxSearch: c.MaxSearchTime, MaxSearchIsChosen: config.MaxSearchChosen(e.cfg),
 		MaxMetrics: c.MaxMetricsTime, MaxMetricsIsDefault: !config.MaxMetricsChosen(e.cfg),
-		PrunesByDefault: c.TraceByID.PrunesByDefault,
+		PrunesByDefault: c.PrunesByDefault,
 		Results: &frontend.ResultLimits{DefaultSpansPerSet: c.DefaultSpansPerSet, MaxSpansPerSet: c.MaxSpansPerSet,
 			MaxSeries: c.MaxSeries, MaxExemplars: c.MaxExemplars},
 

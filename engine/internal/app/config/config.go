@@ -255,12 +255,10 @@ type FrontendConfig struct {
 		Metadata  SLOConfig `yaml:"metadata_slo"` // for the names and values of tags
 	} `yaml:"search"`
 	Metrics   SLOConfig `yaml:"metrics"`
-	TraceByID struct {
-		SLOConfig `yaml:",inline"`
-		// PrunesByDefault prunes the trace of a lookup that has no parameter span_pruning, unless its tenant has the
-		// override read.span_pruning_enabled.
-		PrunesByDefault bool `yaml:"span_pruning_enabled_by_default"`
-	} `yaml:"trace_by_id"`
+	TraceByID SLOConfig `yaml:"trace_by_id"`
+	// PrunesByDefault prunes the trace of a lookup that has no parameter span_pruning, unless its tenant has the
+	// override read.span_pruning_enabled.
+	PrunesByDefault bool `yaml:"span_pruning_enabled_by_default"`
 
 	maxMetricsInFile, maxSearchInFile bool
 }

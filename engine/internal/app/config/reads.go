@@ -39,7 +39,7 @@ func SLOs(c *Config) map[string]SLOConfig {
 	f := &c.Frontend
 	return map[string]SLOConfig{
 		"search": f.Search.SLOConfig, "metadata": f.Search.Metadata, "metrics": f.Metrics,
-		"traces": f.TraceByID.SLOConfig,
+		"traces": f.TraceByID,
 	}
 }
 

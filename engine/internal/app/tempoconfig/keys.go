@@ -51,6 +51,7 @@ var renamedKeys = [][2]string{
 	{"metrics_generator.registry.inject_tenant_id_as", "metrics_generator.inject_tenant_id_as"},
 	{"query_frontend.metrics.max_duration", "query_frontend.metrics_max_duration"},
 	{"query_frontend.metrics.max_exemplars", "query_frontend.max_exemplars"},
+	{"query_frontend.trace_by_id.span_pruning_enabled_by_default", "query_frontend.span_pruning_enabled_by_default"},
 	{"query_frontend.metrics.max_response_series", "query_frontend.max_response_series"},
 	{"query_frontend.search.default_spans_per_span_set", "query_frontend.default_spans_per_span_set"},
 	{"query_frontend.search.max_spans_per_span_set", "query_frontend.max_spans_per_span_set"},
