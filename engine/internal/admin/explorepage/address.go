@@ -61,9 +61,6 @@ func parseAddress(values url.Values, now time.Time) (*address, error) {
 	if !start.Before(end) {
 		return a, invalid("The range must start before it ends.")
 	}
-	if end.After(now) && start.Before(now) { // the future would lower all rates
-		end = now
-	}
 	a.Range = explore.Range{Start: start, End: end}
 	return a, nil
 }

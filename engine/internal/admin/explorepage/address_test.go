@@ -9,10 +9,10 @@ import (
 	"github.com/ringctl/ringctl/internal/tracing/explore"
 )
 
-func TestARangeThatEndsLaterTodayEndsNow(t *testing.T) {
+func TestARangeMayEndLaterToday(t *testing.T) {
 	now := time.Date(2026, 3, 1, 15, 17, 0, 0, time.UTC)
 	a, err := parseAddress(url.Values{"from": {"15:00"}, "to": {"15:45"}}, now)
-	if err != nil || !a.End.Equal(now) || a.Get("to") != unix(now.Add(28*time.Minute)) {
+	if want := now.Add(28 * time.Minute); err != nil || !a.End.Equal(want) || a.Get("to") != unix(want) {
 		t.Errorf("got the end %s, the address %s and the error %v", a.End, a.With(), err)
 	}
 	if _, err := parseAddress(url.Values{"from": {"15:00"}, "to": {"14:00"}}, now); err == nil {
