@@ -25,6 +25,7 @@ func nameOf(names []string, n int) string {
 type decoder struct {
 	spans    []Span
 	resource map[string]any // shared by its spans
+	service  string
 	scope    string
 	span     trace.Span
 }
@@ -37,7 +38,10 @@ func nanoseconds(t uint64) int64 { return int64(min(t, math.MaxInt64)) }
 func (d *decoder) Resource(g *trace.Group) error {
 	var r trace.Resource
 	err := trace.DecodeResource(g.Raw, &r)
-	d.resource = attributes(r.Attrs)
+	plain := trace.PlainAttrs(r.Attrs)
+	service, _ := plain["service.name"].(string)
+	d.service = Line(service) // as in the labels of metrics, which keep the line ends of Windows
+	d.resource = printableMap(plain)
 	return err
 }
 
@@ -55,9 +59,8 @@ func (d *decoder) Span(raw []byte) error {
 	if err := trace.DecodeSpan(raw, in); err != nil {
 		return err
 	}
-	service, _ := d.resource["service.name"].(string)
 	s := Span{
-		ID: in.SpanID.String(), Service: Line(service), Name: Line(string(in.Name)), Kind: nameOf(kinds, int(in.Kind)),
+		ID: in.SpanID.String(), Service: d.service, Name: Line(string(in.Name)), Kind: nameOf(kinds, int(in.Kind)),
 		Status: nameOf(statuses, int(in.StatusCode)), StatusMessage: Text(string(in.StatusMessage)),
 		Attributes: attributes(in.Attrs), Resource: d.resource, Scope: d.scope,
 		start: nanoseconds(in.Start), end: nanoseconds(in.End), Weight: trace.SamplingWeight(in.TraceState),
