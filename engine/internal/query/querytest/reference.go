@@ -3,6 +3,7 @@ package querytest
 import (
 	"fmt"
 	"math"
+	"slices"
 	"sort"
 	"strings"
 
@@ -42,6 +43,30 @@ func (t *Reference) Search(q *traceql.Query) (string, error) {
 	}
 	sort.Strings(lines)
 	return strings.Join(lines, "\n"), nil
+}
+
+// TracesWithin returns the traces that a search finds from start to end, by their IDs without leading zeros. An end of
+// 0 is open. A filter on single spans needs a matching span in that range. For a condition on whole traces, which
+// testsWhole announces, any span of the trace will do.
+func (t *Reference) TracesWithin(q *traceql.Query, testsWhole bool, start, end int64) (map[string]bool, error) {
+	isWithin := func(s *span) bool { return s.start+s.dur >= start && (end == 0 || s.start <= end) }
+	found := map[string]bool{}
+	e := newEvaluation(q.Pipeline)
+	for _, tr := range t.traces {
+		sets, err := e.pipeline(q.Pipeline, []set{{spans: tr.spans}})
+		if err != nil {
+			return nil, err
+		}
+		for _, s := range sets {
+			if testsWhole {
+				s.spans = tr.spans
+			}
+			if slices.ContainsFunc(s.spans, isWithin) {
+				found[strings.TrimLeft(tr.id.String(), "0")] = true
+			}
+		}
+	}
+	return found, nil
 }
 
 func ids(spans []*span) []uint64 {

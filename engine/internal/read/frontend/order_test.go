@@ -49,13 +49,12 @@ func sortedMatches(t *testing.T, otlp [][]byte, text string, order search.Order,
 	if err != nil {
 		return nil, false
 	}
-	lines, err := reference.Search(q)
-	if err != nil {
+	if q.Pipeline == nil {
 		return nil, false
 	}
-	matches := map[string]bool{}
-	for line := range strings.Lines(lines) {
-		matches[line[:strings.IndexAny(line, " :")]] = true
+	matches, err := reference.TracesWithin(q, testsWholeTraces(text), w.start, w.end)
+	if err != nil {
+		return nil, false
 	}
 	var found []timedTrace
 	for _, m := range otlp {
@@ -63,7 +62,7 @@ func sortedMatches(t *testing.T, otlp [][]byte, text string, order search.Order,
 		if err := trace.Walk(m, &x); err != nil {
 			t.Fatal(err)
 		}
-		if matches[shortID(x.id)] && x.end >= w.start && (w.end == 0 || x.start <= w.end) {
+		if matches[shortID(x.id)] {
 			found = append(found, x)
 		}
 	}
