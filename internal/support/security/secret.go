@@ -25,23 +25,7 @@ const (
 // determines the key of a certificate authority, with which each process issues its own certificate. Nodes with another
 // secret are refused and cannot read the traffic.
 func FromSecret(secret []byte) (*tls.Config, error) {
-	// A secret of several lines, as "openssl rand -base64 64" prints it, is the same with the line ends of Windows.
-	secret = bytes.ReplaceAll(bytes.TrimSpace(secret), []byte("\r\n"), []byte("\n"))
-	if len(secret) < minSecret {
-		return nil, fmt.Errorf("the cluster secret has %d bytes; the minimum is %d (create one with: openssl rand -hex 32)", len(secret), minSecret)
-	}
-	seed, err := hkdf.Key(sha256.New, secret, nil, "tempod cluster authority", ed25519.SeedSize)
-	if err != nil {
-		return nil, err
-	}
-	key := ed25519.NewKeyFromSeed(seed)
-	// All processes create the same authority: ed25519 signatures are deterministic.
-	authority := &x509.Certificate{
-		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: secretAuthority},
-		NotBefore: time.Unix(0, 0), NotAfter: time.Date(2200, 1, 1, 0, 0, 0, 0, time.UTC),
-		IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign,
-	}
-	ca, err := issue(authority, authority, key.Public(), key)
+	ca, err := authorityOf(secret)
 	if err != nil {
 		return nil, err
 	}
@@ -49,17 +33,74 @@ func FromSecret(secret []byte) (*tls.Config, error) {
 	if err != nil {
 		return nil, err
 	}
-	node, err := issue(nodeTemplate(clusterName, authority.NotBefore, authority.NotAfter), ca, public, key)
+	node, err := issue(nodeTemplate(clusterName, ca.NotBefore, ca.NotAfter), ca.Certificate, public, ca.key)
 	if err != nil {
 		return nil, err
 	}
 	pool := x509.NewCertPool()
-	pool.AddCert(ca)
+	pool.AddCert(ca.Certificate)
 	return &tls.Config{
 		MinVersion: tls.VersionTLS13, ServerName: clusterName, NextProtos: []string{"h2"},
 		Certificates: []tls.Certificate{{Certificate: [][]byte{node.Raw}, PrivateKey: private, Leaf: node}},
 		RootCAs:      pool, ClientCAs: pool, ClientAuth: tls.RequireAndVerifyClientCert,
 	}, nil
+}
+
+// fromTwoSecrets is FromSecret for a node that also works with the nodes that still have a former secret. It trusts
+// both authorities. The others trust it because it also presents the new authority, signed by the former one.
+func fromTwoSecrets(secret, formerSecret []byte) (*tls.Config, error) {
+	conf, err := FromSecret(secret)
+	if err != nil {
+		return nil, err
+	}
+	current, err := authorityOf(secret)
+	if err != nil {
+		return nil, err
+	}
+	former, err := authorityOf(formerSecret)
+	if err != nil {
+		return nil, err
+	}
+	bridge, err := issue(authorityTemplate(), former.Certificate, current.key.Public(), former.key)
+	if err != nil {
+		return nil, err
+	}
+	conf.RootCAs.AddCert(former.Certificate) // ClientCAs is the same pool
+	own := &conf.Certificates[0]
+	own.Certificate = append(own.Certificate, bridge.Raw)
+	return conf, nil
+}
+
+// secretIssuer issues the certificates of the nodes that share a secret.
+type secretIssuer struct {
+	*x509.Certificate
+	key ed25519.PrivateKey
+}
+
+// authorityOf returns the same authority in all processes, because ed25519 signatures are deterministic.
+func authorityOf(secret []byte) (secretIssuer, error) {
+	// A secret of several lines, as "openssl rand -base64 64" prints it, is the same with the line ends of Windows.
+	secret = bytes.ReplaceAll(bytes.TrimSpace(secret), []byte("\r\n"), []byte("\n"))
+	if len(secret) < minSecret {
+		return secretIssuer{}, fmt.Errorf("the cluster secret has %d bytes; the minimum is %d "+
+			"(create one with: openssl rand -hex 32)", len(secret), minSecret)
+	}
+	seed, err := hkdf.Key(sha256.New, secret, nil, "tempod cluster authority", ed25519.SeedSize)
+	if err != nil {
+		return secretIssuer{}, err
+	}
+	key := ed25519.NewKeyFromSeed(seed)
+	template := authorityTemplate()
+	certificate, err := issue(template, template, key.Public(), key)
+	return secretIssuer{certificate, key}, err
+}
+
+func authorityTemplate() *x509.Certificate {
+	return &x509.Certificate{
+		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: secretAuthority},
+		NotBefore: time.Unix(0, 0), NotAfter: time.Date(2200, 1, 1, 0, 0, 0, 0, time.UTC),
+		IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign,
+	}
 }
 
 // ExplainHandshake adds the cause to the error of a handshake with a node whose certificate comes from a cluster secret

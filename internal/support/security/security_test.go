@@ -117,6 +117,44 @@ func TestSecretAuthenticatesNodes(t *testing.T) {
 	}
 }
 
+func TestAReplacedSecretWorksUntilAllNodesHaveTheNewOne(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const oldSecret, newSecret = "the secret that was there first", "the secret that replaces it"
+		write := func(path, secret string) {
+			if err := os.WriteFile(path, []byte(secret), 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+		nodeWith := func(secret string) *Source {
+			path := filepath.Join(t.TempDir(), "secret")
+			write(path, secret)
+			return open(t, Config{SecretPath: path})
+		}
+		expect := func(what string, a, b *Source, want bool) {
+			t.Helper()
+			for _, err := range []error{connect(t, a.Nodes(), b.Nodes()), connect(t, b.Nodes(), a.Nodes())} {
+				if (err == nil) != want {
+					t.Errorf("%s: got %v, want a connection: %t", what, err, want)
+				}
+			}
+		}
+		rotating := nodeWith(oldSecret)
+		idle := nodeWith(oldSecret)
+		late := nodeWith(oldSecret)
+		restarted := nodeWith(newSecret)
+		write(rotating.cfg.SecretPath, newSecret)
+		write(idle.cfg.SecretPath, newSecret)
+		time.Sleep(checkInterval)
+		expect("a node whose file is late", rotating, late, true)
+		expect("a node that has restarted", rotating, restarted, true)
+		expect("a stranger", rotating, nodeWith("a secret of another cluster"), false)
+		time.Sleep(secretOverlap)
+		expect("the old secret after the overlap", rotating, late, false)
+		expect("the old secret at a node that was idle", idle, late, false)
+		expect("the new secret after the overlap", rotating, idle, true)
+	})
+}
+
 // TestReload replaces the certificates of a running process, first with damaged files, which it must ignore.
 func TestReload(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -17,6 +17,10 @@ import (
 // checkInterval is the interval between checks for changed files. They happen when a connection is opened.
 const checkInterval = 5 * time.Second
 
+// secretOverlap is the time for which a process goes on accepting the cluster secret that its file had before.
+// Kubernetes takes up to two minutes to update the file in all pods.
+const secretOverlap = 5 * time.Minute
+
 // maxSessions is the number of nodes whose TLS sessions are kept.
 const maxSessions = 4096
 
@@ -32,7 +36,30 @@ type Source struct {
 	nodes   *tls.Config
 	clients *tls.Config
 	calls   callConfigs
+	former  formerSecret
 }
+
+// formerSecret is a cluster secret that has been replaced. The zero value is none.
+type formerSecret struct {
+	text  string
+	until time.Time
+}
+
+// formerSecretBeside returns the secret that is accepted beside the one that the file has now. The overlap counts from
+// the last check, because a process without new connections may notice the change much later.
+func (s *Source) formerSecretBeside(secret []byte) formerSecret {
+	former := s.former
+	if s.files != nil && !bytes.Equal(secret, s.files[secretFile]) {
+		former = formerSecret{string(s.files[secretFile]), s.checked.Add(secretOverlap)}
+	}
+	if time.Now().After(former.until) {
+		return formerSecret{}
+	}
+	return former
+}
+
+// secretFile is the index of the cluster secret in [Source].files.
+const secretFile = 3
 
 // Open loads the files. The Source is nil if cfg names none.
 func Open(cfg Config, log *slog.Logger) (*Source, error) {
@@ -74,10 +101,10 @@ func (s *Source) current() (nodes, clients *tls.Config) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if now := time.Now(); now.Sub(s.checked) >= checkInterval {
-		s.checked = now
 		if err := s.load(); err != nil {
 			s.log.Error("failed to reload certificates, the previous ones remain in use", "err", err)
 		}
+		s.checked = now
 	}
 	return s.nodes, s.clients
 }
@@ -96,10 +123,11 @@ func (s *Source) load() error {
 			return err
 		}
 	}
-	if slices.EqualFunc(files, s.files, bytes.Equal) {
+	former := s.formerSecretBeside(files[secretFile])
+	if slices.EqualFunc(files, s.files, bytes.Equal) && former == s.former {
 		return nil
 	}
-	nodes, clients, err := s.build(files[0], files[1], files[2], files[3])
+	nodes, clients, err := s.build(files[0], files[1], files[2], files[secretFile], former)
 	if err != nil {
 		return err
 	}
@@ -112,10 +140,15 @@ func (s *Source) load() error {
 		s.log.Info("reloaded certificates")
 	}
 	s.files, s.nodes, s.clients, s.calls = files, nodes, clients, calls
+	s.former = former
 	return nil
 }
 
-func (s *Source) build(cert, key, ca, secret []byte) (nodes, clients *tls.Config, err error) {
+func (s *Source) build(cert, key, ca, secret []byte, former formerSecret) (nodes, clients *tls.Config, err error) {
+	if former.text != "" {
+		nodes, err = fromTwoSecrets(secret, []byte(former.text))
+		return nodes, nil, err
+	}
 	if s.cfg.SecretPath != "" {
 		nodes, err = FromSecret(secret)
 		return nodes, nil, err

@@ -3,6 +3,7 @@ package enginetest
 import (
 	"crypto/tls"
 	"crypto/x509"
+	"errors"
 	"fmt"
 	"io"
 	"math/big"
@@ -99,8 +100,12 @@ func TestCertificatesRotateUnderLoad(t *testing.T) {
 
 // write sends one span over a new connection.
 func write(client *http.Client, n *node) error {
+	return writeTo(client, "https://"+n.addr("otlp-http"))
+}
+
+func writeTo(client *http.Client, receiver string) error {
 	span := `{"resourceSpans":[{"scopeSpans":[{"spans":[{"traceId":"0102030405060708090a0b0c0d0e0f10","spanId":"0102030405060708","name":"x"}]}]}]}`
-	req, err := http.NewRequest(http.MethodPost, "https://"+n.addr("otlp-http")+"/v1/traces", strings.NewReader(span))
+	req, err := http.NewRequest(http.MethodPost, receiver+"/v1/traces", strings.NewReader(span))
 	if err != nil {
 		return err
 	}
@@ -130,4 +135,50 @@ func serial(addr string, roots *x509.CertPool) (*big.Int, error) {
 	}
 	defer conn.Close()
 	return conn.ConnectionState().PeerCertificates[0].SerialNumber, nil
+}
+
+// Kubernetes brings a changed Secret to each pod at its own time, and a new pod has it at once.
+func TestTheClusterSecretRotatesNodeByNode(t *testing.T) {
+	testsize.OnlyLong(t)
+	t.Parallel()
+	c := newCluster(t)
+	shared, err := os.ReadFile(c.config)
+	must(t, err)
+	giveSecret := func(name, secret string) {
+		must(t, os.WriteFile(filepath.Join(c.dir, name+".secret"), []byte(secret), 0o600))
+	}
+	for _, zone := range []string{"a", "b", "c"} {
+		name := "node-" + zone
+		giveSecret(name, "the secret that was there first")
+		c.config = filepath.Join(c.dir, name+".yaml")
+		text := fmt.Sprintf("%stls: {cluster_secret_file: %q}\n", shared, filepath.Join(c.dir, name+".secret"))
+		must(t, os.WriteFile(c.config, []byte(text), 0o600))
+		c.add("all", name, zone)
+	}
+	for _, n := range c.nodes {
+		n.ready()
+	}
+	rotate := func(n *node) {
+		giveSecret(n.name, "the secret that replaces it")
+		until(t, n.name+" has read the new secret", func() error {
+			if !strings.Contains(n.logText(), "reloaded certificates") {
+				return errors.New("its log does not say so")
+			}
+			return nil
+		})
+	}
+	restart := func(n *node) { // it needs new connections to both other nodes
+		n.stop()
+		c.launch(n)
+		n.ready()
+		for _, entrance := range c.nodes {
+			until(t, entrance.name+" knows all nodes", func() error { return ringComplete(entrance, "/ingester/ring", 3) })
+			must(t, writeTo(http.DefaultClient, "http://"+entrance.addr("otlp-http")))
+		}
+	}
+	rotate(c.nodes[0])
+	rotate(c.nodes[1])
+	restart(c.nodes[2]) // with the old secret
+	rotate(c.nodes[2])
+	restart(c.nodes[0]) // with only the new secret
 }
