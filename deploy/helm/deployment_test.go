@@ -14,7 +14,7 @@ import (
 	"time"
 )
 
-var rollouts = flag.Int("rollouts", 0, "how often TestDeploymentOfIngesters replaces all ingesters")
+var rollouts = flag.Int("rollouts", 0, "how often the tests of Deployments replace all pods")
 
 // TestDeploymentOfIngesters replaces ingesters that have random names and emptyDir volumes. No query may fail.
 func TestDeploymentOfIngesters(t *testing.T) {
@@ -101,13 +101,19 @@ func (l *load) checkCount(ctx context.Context, since time.Time, further int) err
 		"q":     {"{} | count_over_time()"},
 		"start": {fmt.Sprint(since.Unix() - 60)}, "end": {fmt.Sprint(time.Now().Unix() + 60)},
 	}.Encode(), nil)
-	var result struct{ Series []struct{ Value float64 } }
+	var result struct {
+		Series          []struct{ Value float64 }
+		Status, Message string
+	}
 	if err := cmp.Or(err, json.Unmarshal(text, &result)); err != nil {
 		return fmt.Errorf("count: %w", err)
 	}
+	if result.Status == "PARTIAL" {
+		return fmt.Errorf("count: partial: %s", result.Message)
+	}
 	most := spansPerTrace * (acked() + 2) // each of the two senders may have an export in progress
 	if len(result.Series) != 1 || int(result.Series[0].Value) < least || int(result.Series[0].Value) > most {
-		return fmt.Errorf("count: got %s, want %d to %d", text, least, most)
+		return wrongResult(fmt.Sprintf("count: got %s, want %d to %d", text, least, most))
 	}
 	return nil
 }
