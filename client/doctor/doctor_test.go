@@ -219,6 +219,7 @@ var cases = map[string]struct {
 	"backup-old":           {"ingester-0", reportsRisk(ringapi.RiskBackup)},
 	"bucket-shared":        {"ingester-0", reportsRisk(ringapi.RiskSharedBucket)},
 	"certificate-expiring": {"ingester-0", reportsRisk(ringapi.RiskCertificate)},
+	"disk-lost":            {"ingester-0", reportsRisk(ringapi.RiskDiskLost)},
 	"kafka-retention":      {"ingester-0", reportsRisk(ringapi.RiskKafkaRetention)},
 	"kafka-topic":          {"ingester-0", reportsRisk(ringapi.RiskKafkaTopic)},
 	"overrides-refused":    {"ingester-0", reportsRisk(ringapi.RiskOverrides)},

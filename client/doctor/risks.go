@@ -12,6 +12,8 @@ func riskRules() []Rule {
 	return []Rule{
 		{ID: ringapi.RiskBackup, Severity: model.Warning, Title: "The last complete backup is old", views: risks},
 		{ID: ringapi.RiskCertificate, Severity: model.Warning, Title: "A certificate is expiring", views: risks},
+		{ID: ringapi.RiskDiskLost, Severity: model.Warning, Title: "A process has ended without uploading its spans",
+			views: risks},
 		{ID: ringapi.RiskKafkaRetention, Severity: model.Warning, Title: "Kafka is about to delete spans", views: risks},
 		{ID: ringapi.RiskKafkaTopic, Severity: model.Warning, Title: "The Kafka topic is unsafe or refused", views: risks},
 		{ID: ringapi.RiskOverrides, Severity: model.Warning, Title: "The overrides file is not in use", views: risks},

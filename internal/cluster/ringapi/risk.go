@@ -10,6 +10,7 @@ type Risk struct {
 const (
 	RiskBackup         = "backup-old"
 	RiskCertificate    = "certificate-expiring"
+	RiskDiskLost       = "disk-lost"
 	RiskKafkaRetention = "kafka-retention"
 	RiskKafkaTopic     = "kafka-topic"
 	RiskOverrides      = "overrides-refused"

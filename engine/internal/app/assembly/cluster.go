@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/ringctl/ringctl/engine/internal/app/buckets"
 	"github.com/ringctl/ringctl/engine/internal/app/config"
 	"github.com/ringctl/ringctl/engine/internal/app/horizon"
 	"github.com/ringctl/ringctl/engine/internal/app/rings"
@@ -115,7 +116,7 @@ func (e *Engine) openRegister() error {
 		Bucket: e.storage.Bucket, File: filepath.Join(c.Storage.Trace.WAL.Path, "replicas.json"), View: e.rings.ReplicaView,
 		Visible: horizon.VisibleAfter(c), Listed: max(horizon.ListedAfter(c.Storage.Trace.Poll), time.Minute),
 		Exchange: e.peers.ExchangeRecords, Prove: e.proveBucket, Label: c.Memberlist.ClusterLabel, IsOwnLabel: e.isOwnLabel,
-		Retention: func() time.Duration { return e.limits.LongestRetention("") },
+		Retention: func() time.Duration { return e.limits.LongestRetention("") }, BucketName: buckets.Name(c),
 	}
 	polls := c.Has(config.TargetQuerier) || (c.Has(config.TargetFrontend) && c.UsesKafka())
 	if polls && e.followsDisks() { // no ring shows what Kafka loses

@@ -69,6 +69,10 @@ func (e *Engine) openRisks() *risks.Watcher {
 		Cycle: e.cfg.Worker.Compaction.Every, MaxBackupAge: e.cfg.Worker.MaxBackupAge,
 		RefusedOverrides: e.limits.RefusedFile,
 	}
+	if e.register != nil {
+		c.Abandoned = e.register.Abandoned
+		c.AcceptLossCommand = func(name string) string { return status.AcceptLossCommand(e.cfg, e.ports.Admin, name) }
+	}
 	if e.spans != nil {
 		c.OfKafka = e.spans.Risks
 	}

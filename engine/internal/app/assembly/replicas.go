@@ -104,6 +104,7 @@ func (e *Engine) openLiveStore() error {
 		record.FromKafka = f.Store()
 	}
 	e.keepRecord(config.TargetLiveStore, instance, r, record)
+	owned.SetReplaced(e.register.IsReplacedOwner)
 	e.addReplica(config.TargetLiveStore, peer.RoleLiveStore, r, livestore.New(r, owned, time.Now))
 	e.shutdown.AddLiveStore(shutdown.LiveStore{
 		Instance: instance, Partition: owned, Gossip: e.rings, IsUnused: isUnused, Flush: store.Flush, Kafka: e.spans,
@@ -215,6 +216,11 @@ func (e *Engine) addReplica(name string, role peer.Role, r *replica.Replica, com
 	e.replicas[role], e.served[role] = r, component
 	e.life.Ready.Add(name, r.Store().Ready)
 	e.life.Add(name, r.Run)
+	if e.single != nil {
+		e.life.Add("uploads of the "+name+" for a successor", func(ctx context.Context) error {
+			return e.single.UploadForOthers(ctx, r.Store())
+		})
+	}
 	e.rings.AddServices()
 }
 

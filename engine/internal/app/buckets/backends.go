@@ -68,6 +68,15 @@ func Address(c *config.BucketConfig) string {
 	return c.Local.Path
 }
 
+// Name tells a bucket from its copies. It leaves out what may differ between the nodes of one cluster: the endpoint of
+// a store, and the place at which a shared directory is mounted.
+func Name(cfg *config.Config) string {
+	if cfg.Storage.Trace.Backend == "local" {
+		return filepath.Base(cfg.Storage.Trace.Local.Path)
+	}
+	return Location(cfg)
+}
+
 // Location names an installation for people.
 func Location(cfg *config.Config) string {
 	place := Address(&cfg.Storage.Trace.BucketConfig)

@@ -31,6 +31,10 @@ type Config struct {
 
 	// RefusedOverrides returns the path of an overrides file with mistakes, or "". It may be nil.
 	RefusedOverrides func() string
+	// Abandoned returns the disks of other installations that have ended without an upload. It may be nil.
+	Abandoned func() []ringapi.Absence
+	// AcceptLossCommand returns the command that gives up such a disk.
+	AcceptLossCommand func(name string) string
 	// OfKafka returns the risks of the topic. It is nil without the Kafka write path.
 	OfKafka func() []ringapi.Risk
 
@@ -123,6 +127,12 @@ func (w *Watcher) Current(now time.Time) (all []ringapi.Risk) {
 				"retention applies; if it will not return, delete this object from the bucket: %s", humanize.List(names, 3))
 		}
 	}
+	if w.cfg.Abandoned != nil {
+		for _, disk := range w.cfg.Abandoned() {
+			add(ringapi.RiskDiskLost, "%s has ended without uploading its spans %s; start it on its disk, or accept the "+
+				"loss with: %s", disk.Name, ringapi.HolderExtent(disk.Holder), w.cfg.AcceptLossCommand(disk.Name))
+		}
+	}
 	if w.cfg.Worker != nil {
 		if ids := w.cfg.Worker.CutShort(); len(ids) > 0 {
 			add(ringapi.RiskRetention, "under a quarter of the retention fits into the disk space or "+
@@ -168,7 +178,7 @@ func (w *Watcher) export(p *lifecycle.Process) {
 		}
 		values := map[string]float64{
 			ringapi.RiskBackup: 0, ringapi.RiskCertificate: 0, ringapi.RiskRetention: 0, ringapi.RiskSharedBucket: 0,
-			ringapi.RiskKafkaRetention: 0, ringapi.RiskKafkaTopic: 0, ringapi.RiskOverrides: 0,
+			ringapi.RiskKafkaRetention: 0, ringapi.RiskKafkaTopic: 0, ringapi.RiskOverrides: 0, ringapi.RiskDiskLost: 0,
 		}
 		for _, work := range ringapi.AllWork() {
 			values[work.Finding()] = 0

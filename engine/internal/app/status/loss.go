@@ -1,14 +1,19 @@
 package status
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"net"
 	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 
+	"github.com/ringctl/ringctl/engine/internal/app/config"
 	"github.com/ringctl/ringctl/engine/internal/app/server"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
+	"github.com/ringctl/ringctl/internal/support/shell"
 )
 
 // AcceptLoss ends the marking of results that may lack lost spans. With ?absent=NAME it gives up an absent replica,
@@ -40,6 +45,17 @@ func (p *Node) AcceptLoss(w http.ResponseWriter, req *http.Request) {
 		return
 	}
 	fmt.Fprintln(server.TextResponse(w), word, lost)
+}
+
+// AcceptLossCommand returns a command that gives up an absent disk when it is run on the machine of this process. Without
+// an admin token, only the admin listener allows that.
+func AcceptLossCommand(cfg *config.Config, admin net.Listener, name string) string {
+	tokenFile := cfg.RingAdmin.TokenFile
+	if tokenFile == "" && admin != nil {
+		return "curl -X DELETE " + shell.Quote(admin.Addr().String()+"/lost-spans?absent="+url.QueryEscape(name))
+	}
+	return fmt.Sprintf("ringctl traces accept-loss %s --reason 'lost disk' --token-file %s", shell.Quote(name),
+		shell.Quote(cmp.Or(tokenFile, "admin-token")))
 }
 
 // giveUp gives up the spans that lost describes, and writes the line of the audit log.

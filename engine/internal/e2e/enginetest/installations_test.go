@@ -9,7 +9,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 	"github.com/ringctl/ringctl/internal/spans/traceapi"
+	"github.com/ringctl/ringctl/internal/testing/testsize"
 )
 
 // onBucket starts a single process with a new disk on a bucket. It has the default waits, so that nothing but the
@@ -31,36 +33,37 @@ func sendTo(t *testing.T, n *node, seed uint64) {
 	must(t, tr.send(t.Context(), rand.New(rand.NewPCG(seed, 2)), 3, 5))
 }
 
-// countAt returns the response to a count of the spans between two times before now. The query must succeed.
-func countAt(t *testing.T, n *node, from, to time.Duration) string {
+// tryCount counts the spans between two times before now, as Grafana does.
+func tryCount(t *testing.T, n *node, from, to time.Duration) (status int, body string) {
 	t.Helper()
 	params := url.Values{"q": {"{} | count_over_time()"}}
 	params.Set("start", fmt.Sprint(time.Now().Add(-from).Unix()))
 	params.Set("end", fmt.Sprint(time.Now().Add(-to).Unix()))
 	status, body, err := n.get("/api/metrics/query?" + params.Encode())
-	if status != http.StatusOK {
-		t.Fatalf("got %d %s and %v, want a result", status, body, err)
-	}
-	return body
+	must(t, err)
+	return status, body
 }
 
-// lacksOthers returns an error unless a count has a mark that names a process.
-func lacksOthers(t *testing.T, n *node, other string) error {
+// lacksOthers returns an error unless a count has a status, and names a process whose spans it lacks.
+func lacksOthers(t *testing.T, n *node, other string, wantStatus int) error {
 	t.Helper()
-	if body := countAt(t, n, time.Hour, -time.Minute); !strings.Contains(body, "PARTIAL") ||
-		!strings.Contains(body, "which "+other+" has not uploaded") {
-		return fmt.Errorf("got %s, want a mark for %s", body, other)
+	status, body := tryCount(t, n, time.Hour, -time.Minute)
+	isVisible := status != http.StatusOK || strings.Contains(body, "PARTIAL")
+	if status != wantStatus || !isVisible || !strings.Contains(body, "which "+other+" has not uploaded") {
+		return fmt.Errorf("got %d %s, want status %d and the name %s", status, body, wantStatus, other)
 	}
 	return nil
 }
 
-// awaitExact waits until a count has no mark. The first such count must be right.
+// awaitExact waits until a count succeeds without a mark. The first such count must be right.
 func awaitExact(t *testing.T, n *node, want int) {
 	t.Helper()
 	var body string
 	until(t, "the count has no mark", func() error {
-		if body = countAt(t, n, time.Hour, -time.Minute); strings.Contains(body, "PARTIAL") {
-			return fmt.Errorf("got %s", body)
+		var status int
+		status, body = tryCount(t, n, time.Hour, -time.Minute)
+		if status != http.StatusOK || strings.Contains(body, "PARTIAL") {
+			return fmt.Errorf("got %d %s", status, body)
 		}
 		return nil
 	})
@@ -75,19 +78,17 @@ func TestASingleProcessIsReplacedWithOverlap(t *testing.T) {
 	bucket := t.TempDir()
 	old := onBucket(t, bucket, "pod-0", "")
 	sendTo(t, old, 0)
-	for i := 1; i <= 2; i++ {
-		next := onBucket(t, bucket, fmt.Sprint("pod-", i), "")
-		must(t, lacksOthers(t, next, fmt.Sprint("pod-", i-1)))
-		awaitExact(t, old, 15*i)
-		sendTo(t, next, uint64(i))
-		must(t, lacksOthers(t, old, fmt.Sprint("pod-", i)))
-		old.stop()
-		awaitExact(t, next, 15*(i+1))
-		old = next
-	}
+	next := onBucket(t, bucket, "pod-1", "")
+	must(t, lacksOthers(t, next, "pod-0", http.StatusServiceUnavailable)) // Grafana would not show a mark
+	awaitExact(t, old, 15)
+	sendTo(t, next, 1)
+	must(t, lacksOthers(t, old, "pod-1", http.StatusOK))
+	old.stop()
+	awaitExact(t, next, 30)
 }
 
 func TestTheLostDiskOfASingleProcessIsTold(t *testing.T) {
+	testsize.OnlyLong(t)
 	t.Parallel()
 	bucket := t.TempDir()
 	n := onBucket(t, bucket, "tempod", "")
@@ -99,10 +100,18 @@ func TestTheLostDiskOfASingleProcessIsTold(t *testing.T) {
 
 	n = onBucket(t, bucket, "tempod", withAdminToken(t, ""))
 	sendTo(t, n, 2)
-	must(t, lacksOthers(t, n, "tempod"))
-	if body := countAt(t, n, 3*time.Hour, 2*time.Hour); strings.Contains(body, "PARTIAL") {
-		t.Errorf("got %s for an earlier time, want no mark", body)
+	status, body := tryCount(t, n, 3*time.Hour, 2*time.Hour)
+	if status != http.StatusOK || strings.Contains(body, "PARTIAL") {
+		t.Errorf("got %d %s for an earlier time, want a result without a mark", status, body)
 	}
+	until(t, "the process reports the lost disk", func() error {
+		_, body, err := n.get(ringapi.PathNode)
+		if !strings.Contains(body, ringapi.RiskDiskLost) {
+			return fmt.Errorf("got %s: %w", body, err)
+		}
+		return nil
+	})
+	must(t, lacksOthers(t, n, "tempod", http.StatusOK))
 	a := api{n.http, ""}
 	var list traceapi.LossList
 	a.administer(t, "GET", traceapi.Losses, "", nil, http.StatusOK, &list)

@@ -56,6 +56,8 @@ func generate(seed uint64) history {
 	}
 	if g.layout.replicas > 1 && g.chance(5) {
 		g.firstPush()
+	} else if g.chance(2) {
+		g.ordinaryLife()
 	}
 	g.sendSpans()
 	for range 4 + g.IntN(8) {

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing/synctest"
 	"time"
+
+	"github.com/ringctl/ringctl/internal/tracing/traceclient"
 )
 
 // otherCluster takes the step "other-cluster [OPTION…]". It starts three nodes with names and seeds of their own, and
@@ -45,6 +47,21 @@ func (w *world) otherCluster(s step) {
 	if err != nil && !w.foreign[0].hasOurSeeds && w.promises.holds(queries, request{from: w.began}) {
 		w.violate(ruleAvailable, "the other cluster refuses an export: %v", err)
 	}
+	if isCopy && !w.foreign[0].hasOurSeeds {
+		w.queryStaging()
+	}
+}
+
+// queryStaging checks that a cluster on a copy of the bucket answers without an operator. Its result may be marked,
+// because the copy lacks the recent spans of the original.
+func (w *world) queryStaging() {
+	var err error
+	w.callAs(w.layout.tenantIDs()[0], w.foreign[0], httpPort, func(api *traceclient.Client) {
+		_, err = w.count(false).run(w.ctx, api)
+	})
+	if err != nil && !strings.Contains(err.Error(), "which is a copy of its bucket") {
+		w.violate(ruleAvailable, "a count on the copy of the bucket has failed: %v", err)
+	}
 }
 
 // stagingBucket is the name of the copy of the bucket.
@@ -73,7 +90,7 @@ func (w *world) isMarkForOtherCluster(err error, r request) bool {
 	if err == nil || len(w.foreign) == 0 || w.foreign[0].isOnCopy || hasEnded {
 		return false
 	}
-	return strings.Contains(err.Error(), "is no part of this installation") && !strings.Contains(err.Error(), "would be")
+	return strings.Contains(err.Error(), "has not uploaded; that process") && !strings.Contains(err.Error(), "would be")
 }
 
 // emptyBucket removes all objects. It does nothing once the bucket has had a block, whose spans the model requires.

@@ -12,13 +12,16 @@ import (
 //
 // The model goes on requiring all spans, and no operator helps. With then=forget, the operator removes the entries of
 // dead nodes at the end, because they use up the margin for writes. Ingesters that keep their entries at a stop expect
-// to return under their names, so they get no successors.
+// to return under their names, so they get no successors. A live-store gets one only if it is down.
 func (w *world) roll(s step) {
-	if w.layout.shape == shapePartitions || (w.layout.noFlush && w.lowestFactor() < 3) || !w.layout.unregister {
+	conditions := []string{running, down}
+	if w.layout.shape == shapePartitions {
+		conditions = []string{down}
+	} else if (w.layout.noFlush && w.lowestFactor() < 3) || !w.layout.unregister {
 		return
 	}
 	var leaving, dead []*node
-	for _, old := range w.named(s, running, down) {
+	for _, old := range w.named(s, conditions...) {
 		if !old.replica || w.isFixedSeed(old) {
 			continue
 		}
@@ -86,7 +89,10 @@ func (w *world) retireLeavers(nodes []*node) {
 func (w *world) addSuccessor(old *node) *node {
 	next := &node{
 		name: old.name, id: fmt.Sprint(old.name, "-", len(w.nodes)), ip: addressOf(len(w.nodes)), condition: unused,
-		target: old.target, zone: old.zone, replica: true, front: old.front,
+		target: old.target, zone: old.zone, replica: true, front: old.front, partition: old.partition,
+	}
+	if w.layout.shape == shapePartitions { // the number at the end selects the partition
+		next.id = fmt.Sprint("next", len(w.nodes), "-", old.name)
 	}
 	old.name = "former-" + old.id
 	w.nodes = append(w.nodes, next)

@@ -53,6 +53,10 @@ func NewPartition(cfg PartitionConfig, store kv.Store, log *slog.Logger, reg pro
 	return p, nil
 }
 
+// SetReplaced lets this owner remove the entry of an owner that is missing in the instance ring without the usual wait,
+// if it has replaced that instance. Call it before Run.
+func (p *Partition) SetReplaced(replaced func(instance string) bool) { p.cfg.replaced = replaced }
+
 // ID returns the number of the partition.
 func (p *Partition) ID() int32 { return p.cfg.Partition }
 

@@ -53,6 +53,8 @@ type PartitionConfig struct {
 	MarkerFile string
 	// StateFile keeps an INACTIVE state and a lock for the case that the ring is lost. Empty: not stored.
 	StateFile string
+
+	replaced func(instance string) bool // see [Partition.SetReplaced]
 }
 
 // DefaultPartitionConfig returns Tempo's defaults: one owner for 10 s, a reconciliation every 5 s, deletion

@@ -188,7 +188,8 @@ func (s partitionState) cleanUp(d *partition.Desc, now time.Time) (partitionStat
 	return s, e, nil
 }
 
-// forgetUnusedAfter replaces ForgetOwnersAfter for unused partitions. It covers the gossip delay between the two rings.
+// forgetUnusedAfter replaces ForgetOwnersAfter for unused partitions and for replaced owners. It covers the gossip delay
+// between the two rings.
 const forgetUnusedAfter = 15 * time.Second
 
 // disposable reports whether a partition is unused and has no state that an operator has set.
@@ -223,7 +224,10 @@ func (s *partitionState) forgetOwners(d *partition.Desc, now time.Time, e *effec
 	s.missingOwners = missing
 	for _, name := range slices.Sorted(maps.Keys(missing)) {
 		id, gone := d.Owners[name].OwnedPartition, now.Sub(missing[name])
-		if gone >= s.cfg.ForgetOwnersAfter || gone >= forgetUnusedAfter && s.disposable(d.Partitions[id]) {
+		instance, _, _ := partition.OwnerInstance(name)
+		isReplaced := s.cfg.replaced != nil && s.cfg.replaced(instance)
+		isNeedless := isReplaced || s.disposable(d.Partitions[id])
+		if gone >= s.cfg.ForgetOwnersAfter || (isNeedless && gone >= forgetUnusedAfter) {
 			partition.RemoveOwner(d, name)
 			e.changed = true
 			e.record(EventOwnerForgot, name, "partition", id, "missing", gone.Truncate(time.Second))

@@ -37,16 +37,40 @@ func (r *Register) IsDispensable(i ring.Instance) bool {
 	}
 	isSilent := time.Since(rec.heardAt) > v.Ingesters.Config().HeartbeatTimeout // otherwise only its gossip fails
 	isOver := r.succeeds(rec) || time.Since(time.Unix(i.Timestamp, 0)) > successorWait
-	unheard := slices.DeleteFunc(disks, func(d census.Disk) bool { return d.Serves || !mayHold(&d.Holder) })
-	isNeeded := ringapi.HolderIsNeeded(&rec.Holder, census.Holders(unheard))
-	return isSilent && isOver && !isNeeded && canDoWithout(v.Ingesters, i.Zone)
+	return isSilent && isOver && !isNeeded(rec, disks) && canDoWithout(v.Ingesters, i.Zone)
 }
 
-// succeeds reports whether this process has a new disk in the ring and the zone of a dead one, and has come too late to
-// hear from it. The caller holds mu.
+// IsReplacedOwner reports whether this process has replaced a live-store that has died and has left its ring, while
+// other owners have a copy of each of its spans. Its owner entry then only counts against the quorums of its partition.
+func (r *Register) IsReplacedOwner(instance string) bool {
+	v := r.cfg.View()
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	disks := r.look(v)
+	isReplaced := false
+	for _, rec := range r.records {
+		if rec.Ring != ringapi.HeldByLiveStores || rec.Instance != instance || r.isForeign(rec) {
+			continue
+		}
+		if mayHold(&rec.Holder) && isNeeded(rec, disks) {
+			return false
+		}
+		isReplaced = isReplaced || r.succeeds(rec)
+	}
+	return isReplaced
+}
+
+// isNeeded reports whether a disk may have spans that none of the serving disks has.
+func isNeeded(rec *record, disks []census.Disk) bool {
+	unheard := slices.DeleteFunc(slices.Clone(disks), func(d census.Disk) bool { return d.Serves || !mayHold(&d.Holder) })
+	return ringapi.HolderIsNeeded(&rec.Holder, census.Holders(unheard))
+}
+
+// succeeds reports whether this process has a new disk in the ring, the zone and the partition of a dead one, and has
+// come too late to hear from it. The caller holds mu.
 func (r *Register) succeeds(dead *record) bool {
 	for _, o := range r.owners {
-		if h := &o.cfg.Holder; o.id.isNew && h.Ring == dead.Ring && h.Zone == dead.Zone {
+		if h := &o.cfg.Holder; o.id.isNew && isPartner(h, &dead.Holder) && h.Zone == dead.Zone {
 			return dead.heardAt.IsZero()
 		}
 	}

@@ -3,49 +3,47 @@ package register
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/support/gap"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
-	"github.com/ringctl/ringctl/internal/support/shell"
+	"github.com/ringctl/ringctl/internal/support/clock"
 )
 
-// An installation is a cluster with its label, or a single process with its disk. Several may use one bucket, as while
-// a new process replaces an old one. The bucket cannot tell whether another installation runs, has died, or is only
-// there because the bucket is a copy. So its records decide nothing. They mark the results about the times of its
-// spans until these spans are in the bucket, have expired, or are given up.
+// The bucket may be a copy, and it cannot prove that a process has died. So the records of another installation never
+// make this one join, take over, delete or refuse spans. They concern only the results about the times of its spans,
+// until these spans are in the bucket, have expired, or are given up.
+//
+// Such a result is marked as partial. But Grafana shows no mark, and a newcomer lacks nearly all recent spans. So a query
+// fails while a senior process has the spans. That ends by itself when the process uploads them or ends.
 
 // freshFor is the time for which queries rely on one read of the bucket. A disk that others may not know waits for so
 // long between writing its record and acknowledging a span.
 const freshFor = time.Second
 
-// isForeign reports whether a record belongs to another installation. The caller holds mu.
-func (r *Register) isForeign(rec *record) bool {
-	switch {
-	case r.isOwn(rec.Disk), rec.Ring == ringapi.HeldByKafka:
-		return false
-	case r.single != nil, rec.Ring == heldAlone:
-		return true
-	case rec.memberAddr != "", rec.Label == "", r.cfg.IsOwnLabel == nil:
-		return false
-	}
-	return !r.cfg.IsOwnLabel(rec.Label)
-}
-
-// pendingElsewhere returns the disks of other installations that have spans outside the bucket, sorted by name. The
+// pendingElsewhere returns the records of other installations that have spans outside the bucket, sorted by name. The
 // caller holds mu.
-func (r *Register) pendingElsewhere() (pending []ringapi.Holder) {
+func (r *Register) pendingElsewhere() (pending []*record) {
 	for _, rec := range r.records {
 		hasSpans := rec.State == ringapi.HolderHolds && !rec.Idle && !rec.InKafka
 		if hasSpans && r.isForeign(rec) && !r.hasExpired(rec) {
-			pending = append(pending, rec.Holder)
+			pending = append(pending, rec)
 		}
 	}
-	slices.SortFunc(pending, func(a, b ringapi.Holder) int {
+	slices.SortFunc(pending, func(a, b *record) int {
 		return cmp.Or(cmp.Compare(a.Instance, b.Instance), cmp.Compare(a.Disk, b.Disk))
 	})
 	return pending
+}
+
+// pendingOf returns those of them whose processes had one of some standings when the bucket was last read. The caller
+// holds mu.
+func (r *Register) pendingOf(standings ...standing) []*record {
+	return slices.DeleteFunc(r.pendingElsewhere(), func(rec *record) bool {
+		return !slices.Contains(standings, r.standingOf(rec, r.readAt))
+	})
 }
 
 // hasExpired reports whether the retention would have removed the spans of a record by now. It counts from their
@@ -59,22 +57,78 @@ func (r *Register) hasExpired(rec *record) bool {
 }
 
 // Foreign returns the disks of other installations whose spans results lack.
-func (r *Register) Foreign() (disks []ringapi.Absence) {
+func (r *Register) Foreign() []ringapi.Absence {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for _, h := range r.pendingElsewhere() {
-		disks = append(disks, ringapi.Absence{Holder: h, Name: h.Instance})
+	return absencesOf(r.pendingElsewhere())
+}
+
+// Abandoned returns those of them whose processes have ended without uploading their spans.
+func (r *Register) Abandoned() []ringapi.Absence {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return absencesOf(r.pendingOf(ended))
+}
+
+func absencesOf(records []*record) (disks []ringapi.Absence) {
+	for _, rec := range records {
+		disks = append(disks, ringapi.Absence{Holder: rec.Holder, Name: rec.Instance})
 	}
 	return disks
 }
 
+// uploadWait is the time for which a query of a new process waits for the upload of a senior one. A Deployment stops the
+// old process as soon as the new one is ready, so an update then fails no query.
+const uploadWait = 4 * time.Second
+
 // Elsewhere returns what a result about a range of time lacks because other installations have it. maxListAge is set if
 // they have just uploaded spans, which an older list of blocks lacks.
 func (r *Register) Elsewhere(ctx context.Context, from, to time.Time) (gaps []gap.Gap, maxListAge time.Duration) {
-	if time.Since(from) > freshFor { // so the checks of an idle process, which count the next second, cost no request
-		r.refresh(ctx)
+	if time.Since(from) <= freshFor { // so the checks of an idle process, which count the next second, cost no request
+		return r.gapsElsewhere(from, to), r.ageOfForeignUploads()
 	}
-	isOutside := func(h ringapi.Holder) bool { return h.From.After(to) || h.To.Before(from) }
+	began := time.Now()
+	mayWait := began.Sub(r.openedAt) < returnWait
+	for {
+		r.refresh(ctx)
+		gaps = r.gapsElsewhere(from, to)
+		wouldFail := slices.ContainsFunc(gaps, func(g gap.Gap) bool { return !g.Code.OnlyMarks() })
+		waits := wouldFail && mayWait && time.Since(began) < uploadWait
+		if !waits || clock.Sleep(ctx, freshFor) != nil {
+			return gaps, r.ageOfForeignUploads()
+		}
+	}
+}
+
+// gapsElsewhere returns a gap for each disk of another installation that has spans of a range of time.
+func (r *Register) gapsElsewhere(from, to time.Time) (gaps []gap.Gap) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, rec := range r.pendingElsewhere() {
+		if !rec.From.After(to) && !rec.To.Before(from) {
+			gaps = append(gaps, gapFor(rec.Holder, r.standingOf(rec, time.Now())))
+		}
+	}
+	return gaps
+}
+
+func gapFor(h ringapi.Holder, s standing) gap.Gap {
+	const ifRunning = "that process uses this bucket, but is no part of this installation. If this one replaces it, " +
+		"stop it. If both should form a cluster, correct memberlist.join_members"
+	missing := fmt.Sprintf("spans %s, which %s has not uploaded", ringapi.HolderExtent(h), h.Instance)
+	switch s {
+	case senior:
+		return gap.New(gap.Unreachable, "%s; %s", missing, ifRunning)
+	case junior:
+		return gap.New(gap.Elsewhere, "%s; %s", missing, ifRunning)
+	case ofOriginal:
+		return gap.New(gap.Elsewhere, "%s to this bucket, which is a copy of its bucket", missing)
+	}
+	return gap.New(gap.Elsewhere, "%s; that process has ended; see: ringctl doctor", missing)
+}
+
+// ageOfForeignUploads returns the age of the last upload of another installation that a list of blocks may lack, or 0.
+func (r *Register) ageOfForeignUploads() (youngest time.Duration) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, rec := range r.records {
@@ -84,16 +138,19 @@ func (r *Register) Elsewhere(ctx context.Context, from, to time.Time) (gaps []ga
 		}
 		mayHaveUploaded := rec.State == ringapi.HolderUploaded || rec.Ring == heldAlone
 		if mayHaveUploaded && age < r.cfg.Listed && r.isForeign(rec) {
-			maxListAge = min(age, cmp.Or(maxListAge, age))
+			youngest = min(age, cmp.Or(youngest, age))
 		}
 	}
-	for _, h := range slices.DeleteFunc(r.pendingElsewhere(), isOutside) {
-		gaps = append(gaps, gap.New(gap.Elsewhere, "spans %s, which %s has not uploaded; that process uses this bucket, "+
-			"but is no part of this installation. If it should be, correct memberlist.join_members. If its disk is lost, "+
-			"accept that with: ringctl traces accept-loss %s --reason 'lost disk'",
-			ringapi.HolderExtent(h), h.Instance, shell.Quote(h.Instance)))
+	return youngest
+}
+
+// followsOthers reports whether the bucket must be read to learn what has become of another installation. The caller
+// holds mu.
+func (r *Register) followsOthers(sinceRead time.Duration) bool {
+	if len(r.pendingOf(senior, junior)) > 0 {
+		return sinceRead >= awayPoll
 	}
-	return gaps, maxListAge
+	return len(r.pendingOf(ended)) > 0 && sinceRead >= r.cfg.Listed
 }
 
 // refresh reads the bucket unless that has just been done. Queries of recent spans work without the bucket, so it waits

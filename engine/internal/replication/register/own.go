@@ -229,7 +229,8 @@ func (e extent) union(o extent) extent {
 	return e
 }
 
-// countPeriod bounds the age of the count in the bucket, which is all that is left if every volume is restored.
+// countPeriod bounds the age of the count in the bucket, which is all that is left if every volume is restored. While the
+// disk has spans outside the bucket, these writes also tell other installations that its process runs.
 const countPeriod = time.Minute
 
 // update makes the record describe the disk as it is now.
@@ -358,7 +359,8 @@ func (o *Own) change(h ringapi.Holder) {
 	if known.Holder != o.record || h.State != ringapi.HolderHolds || h.InKafka {
 		o.fenced = ringapi.Spread{}
 	}
-	isCountDue := known.Count != o.id.count && time.Since(time.UnixMilli(h.Version)).Abs() > countPeriod
+	isOld := time.Since(time.UnixMilli(h.Version)).Abs() > countPeriod
+	isCountDue := isOld && (known.Count != o.id.count || o.hasSpans)
 	isIdle := isOpen(&h) && !o.hasSpans
 	if h == o.record && known.Holder == h && known.Idle == isIdle && !isCountDue {
 		return
@@ -369,7 +371,7 @@ func (o *Own) change(h ringapi.Holder) {
 	h.Version = max(time.Now().UnixMilli(), known.Version+1)
 	o.record = h
 	o.isWitness = o.isWitness || (h.State == ringapi.HolderEmpty && !o.isApart)
-	r.learn(&entry{Holder: h, Addr: o.cfg.Addr, Count: o.id.count, Label: r.cfg.Label, Idle: isIdle}).isDue = true
+	r.learn(&entry{Holder: h, Addr: o.cfg.Addr, Count: o.id.count, installation: r.installation, Idle: isIdle}).isDue = true
 	marks := ringapi.HolderMarks(&h)
 	o.cfg.Replica.NoteDisk(marks[ring.MarkDisk])
 	o.cfg.Publish(marks)

@@ -12,8 +12,8 @@
 //     evidence.
 //  3. A disk that has lost spans has a new ID (identity.go).
 //
-// The records also answer who else uses the bucket. Those of another installation only mark results (others.go), and a
-// process that is no part of a cluster keeps a simpler one (single.go).
+// The records also answer who else uses the bucket. Those of another installation only concern results
+// (installation.go, others.go), and a process that is no part of a cluster keeps a simpler one (single.go).
 //
 // docs/decisions/0032-absent-replicas.md explains the design, and model_test.go explores it.
 package register
@@ -42,6 +42,8 @@ import (
 // Config configures a [Register].
 type Config struct {
 	Bucket bucket.Bucket
+	// BucketName is the same for all processes that use the bucket, and usually differs for a copy of the bucket.
+	BucketName string
 	// File keeps the records for the next process.
 	File string
 	// View returns the rings as they are now.
@@ -69,31 +71,33 @@ type Config struct {
 // Register holds the records of all disks. Safe for concurrent use.
 type Register struct {
 	peerpb.UnimplementedRegisterServer
-	cfg     Config
-	log     *slog.Logger
-	wake    chan struct{}
-	reading slowlock.Mutex // held while the bucket is read
-	writing slowlock.Mutex // held while it is written
-	saving  sync.Mutex     // held while the file is written
+	cfg      Config
+	log      *slog.Logger
+	openedAt time.Time
+	wake     chan struct{}
+	reading  slowlock.Mutex // held while the bucket is read
+	writing  slowlock.Mutex // held while it is written
+	saving   sync.Mutex     // held while the file is written
 
-	mu        sync.Mutex
-	records   map[string]*record // by disk
-	owners    map[string]*Own    // of this process, by disk
-	single    *Single            // nil in a cluster
-	unsaved   bool               // the file lacks a change
-	readAt    time.Time          // when the last successful read of the bucket began
-	changedAt time.Time          // when a disk last stopped serving
-	newDiskAt time.Time          // when this process last learned of a disk
-	failure   error              // of the last read of the bucket
-	fenced    chan struct{}      // closed and replaced when a record of this process is fenced
+	mu           sync.Mutex
+	installation installation       // of this process
+	records      map[string]*record // by disk
+	owners       map[string]*Own    // of this process, by disk
+	single       *Single            // nil in a cluster
+	unsaved      bool               // the file lacks a change
+	readAt       time.Time          // when the last successful read of the bucket began
+	changedAt    time.Time          // when a disk last stopped serving
+	newDiskAt    time.Time          // when this process last learned of a disk
+	failure      error              // of the last read of the bucket
+	fenced       chan struct{}      // closed and replaced when a record of this process is fenced
 }
 
 // entry is a record as processes store and exchange it.
 type entry struct {
 	ringapi.Holder
+	installation
 	Addr  string `json:"addr,omitempty"`  // of its process
 	Count int64  `json:"count,omitempty"` // see [identity]
-	Label string `json:"label,omitempty"` // of its cluster; release 0.8.0 writes none
 	Idle  bool   `json:"idle,omitempty"`  // the record is open, but all spans of the disk are in the bucket
 }
 
@@ -117,7 +121,8 @@ type record struct {
 func Open(cfg Config, log *slog.Logger) *Register {
 	r := &Register{
 		cfg: cfg, log: log, wake: make(chan struct{}, 1), records: map[string]*record{}, owners: map[string]*Own{},
-		changedAt: time.Now(), fenced: make(chan struct{}),
+		openedAt: time.Now(), changedAt: time.Now(), fenced: make(chan struct{}),
+		installation: installation{Label: cfg.Label, Bucket: cfg.BucketName, Began: time.Now().UnixMilli()},
 	}
 	r.loadFile()
 	return r
@@ -131,16 +136,19 @@ func (r *Register) learn(e *entry) *record {
 		r.records[e.Disk] = known
 	}
 	addr := cmp.Or(known.Addr, e.Addr)
-	label := cmp.Or(known.Label, e.Label)
+	whose := known.completedBy(e.installation)
 	if objectOf(&e.Holder).compare(objectOf(&known.Holder)) > 0 {
 		digest := digestOf(&e.Holder)
 		r.unsaved = r.unsaved || (digest != known.digest && (mayHold(&e.Holder) || mayHold(&known.Holder)))
 		addr = cmp.Or(e.Addr, addr)
-		label = cmp.Or(e.Label, label)
+		whose = e.completedBy(whose)
 		known.entry, known.digest, known.learnedAt, known.isDue = *e, digest, time.Now(), false
 	}
 	known.Addr = addr
-	known.Label = label
+	known.installation = whose
+	if whose.Began != 0 && !r.isForeign(known) {
+		r.installation.Began = min(r.installation.Began, whose.Began)
+	}
 	r.learnCount(e.Disk, e.Count)
 	return known
 }
@@ -310,10 +318,10 @@ func (r *Register) Forget(ctx context.Context, req ringapi.ForgetDisks) error {
 	for _, h := range named {
 		r.close(h, ringapi.HolderForgotten)
 	}
-	for _, h := range r.pendingElsewhere() {
-		if _, isNamed := req.Versions[h.Disk]; isNamed && req.AcceptLoss {
-			r.close(h, ringapi.HolderLost)
-			lost = append(lost, h)
+	for _, rec := range r.pendingElsewhere() {
+		if _, isNamed := req.Versions[rec.Disk]; isNamed && req.AcceptLoss {
+			lost = append(lost, rec.Holder)
+			r.close(rec.Holder, ringapi.HolderLost)
 		}
 	}
 	for _, h := range lost {

@@ -14,6 +14,10 @@ import (
 // takes the disk for one of its own.
 const heldAlone = "single"
 
+// renewPeriod is the time between two writes of the record while the disk has spans outside the bucket. After two such
+// periods without a write, a successor on a new disk takes the process for dead, and answers queries again.
+const renewPeriod = 10 * time.Second
+
 // Single keeps the record of a process that is no part of a cluster, and implements replica.Record.
 //
 // The record says at which times the disk has spans that are not in the bucket. Only other processes need it, such as a
@@ -118,7 +122,8 @@ func (s *Single) update() (isNews bool) {
 	h := ringapi.Holder{Disk: s.id.disk, Version: known.Version, Ring: heldAlone, Instance: s.instance, Partition: -1}
 	if !spans.isEmpty() {
 		known.isDue = true // the last process may have ended before the bucket had the record
-		if h = holding(h, spans, ringapi.Spread{Copies: 1}); h != known.Holder {
+		h = holding(h, spans, ringapi.Spread{Copies: 1})
+		if h != known.Holder || time.Since(known.learnedAt) >= renewPeriod {
 			s.change(h)
 		}
 		return !s.isAnnounced
@@ -152,7 +157,7 @@ func (s *Single) change(h ringapi.Holder) {
 		s.id.count = next
 	}
 	h.Version = max(time.Now().UnixMilli(), h.Version+1)
-	s.r.learn(&entry{Holder: h, Count: s.id.count}).isDue = true
+	s.r.learn(&entry{Holder: h, Count: s.id.count, installation: s.r.installation}).isDue = true
 	nudge(s.r.wake)
 }
 
@@ -172,6 +177,36 @@ func (s *Single) announce(ctx context.Context) {
 	defer r.mu.Unlock()
 	s.isAnnounced = true
 	r.announce()
+}
+
+// Uploader is a store that can upload all its spans at once. *recent.Store is one.
+type Uploader interface {
+	Store
+	Flush(ctx context.Context) error
+}
+
+// UploadForOthers uploads the spans of a store whenever the senders have moved to another installation, until ctx ends.
+// ECS, for example, drains the old task for five minutes before it stops it, and the new task needs its spans.
+func (s *Single) UploadForOthers(ctx context.Context, store Uploader) error {
+	r := s.r
+	earlier := 0
+	for clock.Sleep(ctx, renewPeriod) == nil {
+		r.mu.Lock()
+		isQuiet := s.arrivals == earlier
+		earlier = s.arrivals
+		r.mu.Unlock()
+		if !isQuiet || heldBy(store, 0).isEmpty() {
+			continue
+		}
+		r.refresh(ctx)
+		r.mu.Lock()
+		isAwaited := len(r.pendingOf(senior, junior)) > 0
+		r.mu.Unlock()
+		if isAwaited {
+			_ = store.Flush(ctx) // the store reports failed uploads, and repeats them
+		}
+	}
+	return nil
 }
 
 // NoteArrival must be called after a push is stored.

@@ -80,7 +80,7 @@ func (r *Register) isReadDue() bool {
 			return true
 		}
 	}
-	return false
+	return r.followsOthers(age)
 }
 
 // read learns the records that the bucket has at the time of the call, and removes those that have long been closed.

@@ -114,7 +114,7 @@ func (r *Register) learnPublished(rings map[string]*ring.Ring) map[string]*ring.
 				continue
 			}
 			if r.owners[h.Disk] == nil {
-				r.learn(&entry{Holder: h, Addr: all[n].Addr, Label: r.cfg.Label}).memberAddr = all[n].Addr
+				r.learn(&entry{Holder: h, Addr: all[n].Addr, installation: r.installation}).memberAddr = all[n].Addr
 			}
 			if other := entries[h.Disk]; other == nil || other.Timestamp < all[n].Timestamp { // after a change of its name
 				entries[h.Disk] = &all[n]
