@@ -31,6 +31,9 @@ func (w *world) otherCluster(s step) {
 	for i := range 3 {
 		name := fmt.Sprint("other-", i)
 		n := &node{name: name, id: name, target: "all", ip: addressOf(200 + i), isForeign: true, isOnCopy: isCopy}
+		if w.layout.zones > 0 {
+			n.zone = string(rune('a' + i))
+		}
 		n.hasOurSeeds = isCopy && s.option("seeds") == "copy"
 		if isCopy && s.option("disks") == "copy" && i < len(originals) {
 			n.disk = &disk{node: n, dir: originals[i].disk.dir}
