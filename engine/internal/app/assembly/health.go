@@ -16,7 +16,7 @@ import (
 func (e *Engine) watchHealth() *status.Node {
 	checks := e.openChecks()
 	joining := join.Node{
-		Instance: e.cfg.Instance.ID, Rings: e.rings, Replicas: e.replicas,
+		Rings: e.rings, Replicas: e.replicas,
 		IsBlind: func() bool { // with Kafka, the spans of a stray node are not in its replicas alone
 			return e.storage.WasDown && !e.cfg.UsesKafka() && e.register != nil && e.register.IsBlind()
 		},
@@ -25,9 +25,6 @@ func (e *Engine) watchHealth() *status.Node {
 		e.tenants.acceptance.Await(joining, e.life)
 	}
 	watcher := e.openRisks()
-	if e.cfg.Clustered() {
-		join.CheckReleases(joining, e.peers, e.life)
-	}
 	return &status.Node{
 		Config: e.cfg, Process: e.life, Ports: e.ports, Rings: e.rings, Limits: e.limits, Storage: e.storage,
 		Replicas: e.replicas, Uploads: &e.uploads, Checks: checks, Risks: watcher, Register: e.register,

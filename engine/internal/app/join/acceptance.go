@@ -25,7 +25,6 @@ type Acceptance struct {
 
 // Node is the process that joins.
 type Node struct {
-	Instance string
 	Rings    *rings.Rings
 	Replicas Replicas
 	// IsBlind reports whether neither the bucket nor another node has told the process about earlier spans.

@@ -27,7 +27,7 @@ const (
 
 	// envelopeKey names the trailer in which a node reports whether it could read an envelope.
 	envelopeKey = "tempod-envelope"
-	// envelopeWelcome is in the response to a plain call that has a twin.
+	// envelopeWelcome is in the response to a plain call that has a twin. Release 0.8.0 refuses a response without it.
 	envelopeWelcome  = "welcome"
 	envelopeUnpacked = "unpacked"
 	envelopeMissed   = "unknown-dictionary"
@@ -71,28 +71,14 @@ func (c *conn) compress(
 	ctx context.Context, method string, req, reply any, cc *grpc.ClientConn, call grpc.UnaryInvoker,
 	options ...grpc.CallOption,
 ) error {
-	if !hasTwin[method] {
+	if !hasTwin[method] || c.wire.compression.isPlain(req) {
 		return call(ctx, method, req, reply, cc, options...)
 	}
-	invoke := func(method string, req, reply any) (envelopeState string, err error) {
+	return c.callTwin(req.(proto.Message), reply.(proto.Message), func(req, reply any) (string, error) {
 		var trailer metadata.MD
-		err = call(ctx, method, req, reply, cc, append(slices.Clip(options), grpc.Trailer(&trailer))...)
+		err := call(ctx, method+twinSuffix, req, reply, cc, append(slices.Clip(options), grpc.Trailer(&trailer))...)
 		return lastValue(trailer, envelopeKey), err
-	}
-	if c.wire.compression.isPlain(req) {
-		state, err := invoke(method, req, reply)
-		if err == nil && state == "" {
-			return olderRelease(c.addr)
-		}
-		return err
-	}
-	state, err := c.callTwin(req.(proto.Message), reply.(proto.Message), func(req, reply any) (string, error) {
-		return invoke(method+twinSuffix, req, reply)
 	})
-	if state == "" && status.Code(err) == codes.Unimplemented && isOlderRelease(invoke) {
-		return olderRelease(c.addr)
-	}
-	return err
 }
 
 func lastValue(md metadata.MD, key string) string {
@@ -108,8 +94,8 @@ type pushedSpans interface {
 	GetOtlp() []byte
 }
 
-// callTwin sends a request in an envelope. Like invoke, it returns the value of the trailer envelopeKey.
-func (c *conn) callTwin(req, reply proto.Message, invoke func(req, reply any) (string, error)) (string, error) {
+// callTwin sends a request in an envelope. invoke returns the value of the trailer envelopeKey.
+func (c *conn) callTwin(req, reply proto.Message, invoke func(req, reply any) (string, error)) error {
 	var in, out wrapperspb.BytesValue
 	report := func(compression.Outcome) {}
 	err := withEncoded(req, func(message []byte) {
@@ -121,7 +107,7 @@ func (c *conn) callTwin(req, reply proto.Message, invoke func(req, reply any) (s
 		c.wire.meter.CountCompression(len(message), len(in.Value))
 	})
 	if err != nil {
-		return "", err
+		return err
 	}
 	state, err := invoke(&in, &out)
 	switch state {
@@ -131,22 +117,22 @@ func (c *conn) callTwin(req, reply proto.Message, invoke func(req, reply any) (s
 		report(compression.Missed)
 		var again wrapperspb.BytesValue
 		if err := withEncoded(req, func(message []byte) { again.Value = c.wire.codec.Pack(message) }); err != nil {
-			return "", err
+			return err
 		}
 		c.wire.meter.CountCompression(0, len(again.Value))
-		state, err = invoke(&again, &out)
+		_, err = invoke(&again, &out)
 	default:
 		report(compression.Unknown)
 	}
 	if err != nil {
-		return state, err
+		return err
 	}
 	size, err := unpack(c.wire.codec, out.Value, reply)
 	if err != nil {
-		return state, status.Errorf(codes.Internal, "read the response: %v", err)
+		return status.Errorf(codes.Internal, "read the response: %v", err)
 	}
 	c.wire.meter.CountCompression(size, len(out.Value))
-	return state, nil
+	return nil
 }
 
 // maxScratch is the largest buffer that is kept for the next message.

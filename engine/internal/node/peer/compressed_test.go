@@ -84,8 +84,8 @@ type site struct {
 	bytes  atomic.Int64 // in both directions, as the nodes see them
 }
 
-// start replaces the node by a new one, and waits until c is connected to it. A release before 0.7.0 has no twins.
-func (s *site) start(t *testing.T, c *Client, earlier bool) {
+// start replaces the node by a new one, and waits until c is connected to it.
+func (s *site) start(t *testing.T, c *Client) {
 	t.Helper()
 	if s.server != nil {
 		s.server.GracefulStop()
@@ -105,12 +105,7 @@ func (s *site) start(t *testing.T, c *Client, earlier bool) {
 		Addr: s.addr, Replicas: map[Role]Replica{RoleIngester: &s.recorder, RoleLiveStore: &s.recorder},
 		Querier: &s.recorder, Generator: recordingGenerator{&s.recorder},
 	})
-	if earlier {
-		peerpb.RegisterReplicaServer(s.server, replicaServer{c: node})
-		peerpb.RegisterReconcilerServer(s.server, reconcilerServer{c: node})
-	} else {
-		Register(s.server, node)
-	}
+	Register(s.server, node)
 	var wg sync.WaitGroup
 	server := s.server
 	wg.Go(func() { _ = server.Serve(countingListener{l, &s.bytes}) })
@@ -202,7 +197,7 @@ func TestCallsAreCompressedUnlessTheirComponentIsExcluded(t *testing.T) {
 		"generator": {PlainGenerators: true}, "querier": {PlainQueriers: true},
 	} {
 		c, s := newTestClient(t, Config{QuerierTLS: withoutTLS, Compression: settings}), new(site)
-		s.start(t, c, false)
+		s.start(t, c)
 		for name, call := range largeCalls(t.Context(), c, s.addr) {
 			size, want := s.bytesOf(t, call), !strings.HasPrefix(name, excluded)
 			if got := size < len(repetitive)/10; got != want {
@@ -218,7 +213,7 @@ func TestEachPushArrivesOnceThroughRestarts(t *testing.T) {
 	_, _ = rand.NewChaCha8([32]byte{}).Read(common)
 	c, s := newTestClient(t, Config{}), new(site)
 	for step := range 3 {
-		s.start(t, c, false)
+		s.start(t, c)
 		last := 0
 		for n := range pushes {
 			want := fmt.Append(bytes.Clone(common), step, n)
@@ -237,7 +232,7 @@ func TestAReplicaThatRefusesIsNotCalledAgain(t *testing.T) {
 	for _, code := range []codes.Code{codes.Unimplemented, codes.Unavailable} {
 		c, s := newTestClient(t, Config{}), new(site)
 		s.err = status.Error(code, "refused")
-		s.start(t, c, false)
+		s.start(t, c)
 		err := c.Push(t.Context(), s.addr, RoleIngester, "t", repetitive, time.Now(), nil)
 		if calls := len(s.take()); status.Code(err) != code || calls != 1 {
 			t.Errorf("got %v after %d calls, want %v after one", err, calls, code)
@@ -247,7 +242,7 @@ func TestAReplicaThatRefusesIsNotCalledAgain(t *testing.T) {
 
 func TestANodeServesPlainCallsAndRefusesMalformedEnvelopes(t *testing.T) {
 	s := new(site)
-	s.start(t, newTestClient(t, Config{}), false)
+	s.start(t, newTestClient(t, Config{}))
 	cc, err := grpc.NewClient("passthrough:///"+s.addr, grpc.WithTransportCredentials(insecure.NewCredentials()))
 	if err != nil {
 		t.Fatal(err)

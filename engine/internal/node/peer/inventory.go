@@ -32,9 +32,5 @@ func (s inventoryServer) Inspect(ctx context.Context, r *peerpb.InspectRequest) 
 	if err != nil {
 		return nil, err
 	}
-	response, err := replica.Inspect(ctx, r)
-	if response != nil {
-		response.TimesListed = r.GetListTimes() // see release.go
-	}
-	return response, err
+	return replica.Inspect(ctx, r)
 }

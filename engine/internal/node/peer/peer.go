@@ -5,7 +5,7 @@
 //
 // Deadlines come with the context. Failed calls are not retried here, because the caller knows the other replicas.
 // Every request carries a protocol version (request.go); the messages are in peerpb/peer.proto. Spans and results are
-// compressed (compressed.go). A node of a release before the previous one is refused (release.go).
+// compressed (compressed.go).
 package peer
 
 import (

@@ -13,7 +13,6 @@ func (c *Client) Digest(ctx context.Context, addr string, r *peerpb.DigestReques
 		return nil, err
 	}
 	defer c.closeIfAbandoned(addr, cc)
-	r.ByContent = true // see release.go
 	return peerpb.NewReconcilerClient(cc).Digest(ctx, r)
 }
 
@@ -23,7 +22,7 @@ func (c *Client) Keys(ctx context.Context, addr string, r *peerpb.KeysRequest) (
 	if err != nil {
 		return nil, err
 	}
-	r.ByContent = true // see release.go
+	r.ByContent = true
 	return peerpb.NewReconcilerClient(cc).Keys(ctx, r)
 }
 
@@ -33,7 +32,7 @@ func (c *Client) Spans(ctx context.Context, addr string, r *peerpb.SpansRequest)
 	if err != nil {
 		return nil, err
 	}
-	r.ByContent = true // see release.go
+	r.ByContent = true
 	return peerpb.NewReconcilerClient(cc).Spans(ctx, r)
 }
 
@@ -48,11 +47,7 @@ func (s reconcilerServer) Digest(ctx context.Context, r *peerpb.DigestRequest) (
 	if err != nil {
 		return nil, err
 	}
-	response, err := replica.Digest(ctx, r)
-	if response != nil {
-		response.ByContent, response.Surveys = true, true // see release.go
-	}
-	return response, err
+	return replica.Digest(ctx, r)
 }
 
 // Keys implements peerpb.ReconcilerServer.
@@ -61,14 +56,7 @@ func (s reconcilerServer) Keys(ctx context.Context, r *peerpb.KeysRequest) (*pee
 	if err != nil {
 		return nil, err
 	}
-	if !r.GetByContent() {
-		return nil, errOlderCaller
-	}
-	response, err := replica.Keys(ctx, r)
-	if response != nil {
-		response.ByContent = true // see release.go
-	}
-	return response, err
+	return replica.Keys(ctx, r)
 }
 
 // Spans implements peerpb.ReconcilerServer.
@@ -76,9 +64,6 @@ func (s reconcilerServer) Spans(ctx context.Context, r *peerpb.SpansRequest) (*p
 	replica, err := s.c.replica(ctx, r.GetRole())
 	if err != nil {
 		return nil, err
-	}
-	if !r.GetByContent() {
-		return nil, errOlderCaller
 	}
 	return replica.Spans(ctx, r)
 }

@@ -33,7 +33,7 @@ func TestBytesAreCountedByPurposeAndZone(t *testing.T) {
 		reg, plain := prometheus.NewRegistry(), Compression{PlainIngesters: true, PlainGenerators: true}
 		c := newTestClient(t, Config{Meter: traffic.NewMeter("a", reg), Compression: plain})
 		s := &site{node: NewClient(Config{Meter: traffic.NewMeter(zone, prometheus.NewRegistry())})}
-		s.start(t, c, false)
+		s.start(t, c)
 		calls := largeCalls(t.Context(), c, s.addr)
 		onTheWire := map[string]int{
 			"push " + relation:      s.bytesOf(t, calls["ingester push"]),
