@@ -107,7 +107,8 @@ type head struct {
 // NewFollower opens the store of a follower.
 func NewFollower(cfg FollowerConfig, spans Log, log *slog.Logger, reg prometheus.Registerer) (*Follower, error) {
 	f := &Follower{cfg: cfg, spans: spans, log: log, unbuilt: map[block.ID]*unbuilt{}, progress: make(chan struct{})}
-	cfg.Store.BlockID, cfg.Store.Upload = f.blockID, f.awaitBuilder
+	cfg.Store.BlockID = f.blockID
+	cfg.Store.Upload = f.awaitBuilder
 	var err error
 	if f.store, err = recent.Open(cfg.Store, log, reg); err != nil {
 		return nil, err
@@ -159,7 +160,10 @@ func (f *Follower) follow(ctx context.Context) error {
 	reading, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	f.mu.Lock()
-	f.built, f.readFrom, f.skippedBelow, f.stopReading = s.Built, from, 0, stop
+	f.built = s.Built
+	f.readFrom = from
+	f.skippedBelow = 0
+	f.stopReading = stop
 	f.dateSkipped()
 	f.mu.Unlock()
 	f.advance(from)
@@ -251,7 +255,8 @@ func (f *Follower) signal() {
 func (f *Follower) until(ctx context.Context, done func() bool) error {
 	for {
 		f.mu.Lock()
-		ok, changed := done(), f.progress
+		ok := done()
+		changed := f.progress
 		f.mu.Unlock()
 		if ok {
 			return nil
@@ -268,7 +273,8 @@ func (f *Follower) until(ctx context.Context, done func() bool) error {
 func (f *Follower) blockID(tenantID string) block.ID {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	h, end := &f.head, f.position.Load()
+	h := &f.head
+	end := f.position.Load()
 	id := h.section.BlockID(tenantID)
 	if h.isPart {
 		id = h.section.PartID(tenantID, h.from, end)

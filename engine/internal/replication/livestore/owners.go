@@ -27,7 +27,8 @@ func NewOwners(id int32, partitions func() *partition.Ring, liveStores func() *r
 
 // Ring returns the owners as they are now.
 func (o *Owners) Ring() *ring.Ring {
-	partitions, liveStores := o.partitions(), o.liveStores()
+	partitions := o.partitions()
+	liveStores := o.liveStores()
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if o.ring != nil && o.of == partitions && o.from == liveStores {
@@ -49,6 +50,7 @@ func (o *Owners) Ring() *ring.Ring {
 	} else {
 		o.ring = ring.New(d, cfg)
 	}
-	o.of, o.from = partitions, liveStores
+	o.of = partitions
+	o.from = liveStores
 	return o.ring
 }

@@ -36,7 +36,8 @@ const (
 // caller holds f.adding.
 func (f *Follower) cut(ctx context.Context, isWhole bool) error {
 	f.mu.Lock()
-	f.head.isCut, f.head.isPart = true, f.head.isPart || !isWhole
+	f.head.isCut = true
+	f.head.isPart = f.head.isPart || !isWhole
 	f.mu.Unlock()
 	if err := f.store.CutAll(ctx); err != nil {
 		return err
@@ -79,7 +80,8 @@ func (f *Follower) displace(ctx context.Context) error {
 func (f *Follower) restart(ctx context.Context, why error) error {
 	f.adding.Lock()
 	defer f.adding.Unlock()
-	isNew, to := errors.Is(why, spanlog.ErrNewTopic), displaced
+	isNew := errors.Is(why, spanlog.ErrNewTopic)
+	to := displaced
 	if isNew {
 		to = orphaned
 	}
@@ -92,7 +94,8 @@ func (f *Follower) restart(ctx context.Context, why error) error {
 	} else { // a new block of a builder may hide a displaced one before queries know its copy
 		f.unsureUntil = time.Now().Add(f.cfg.Visible)
 	}
-	f.built, f.stopReading = spanlog.Progress{}, nil
+	f.built = spanlog.Progress{}
+	f.stopReading = nil
 	f.position.Store(0)
 	return errors.Join(why, err)
 }
@@ -104,7 +107,9 @@ var errTruncated = errors.New("the brokers have lost the end of the partition")
 func (f *Follower) compare(ctx context.Context, s spanlog.PartitionStatus, position int64) error {
 	f.adding.Lock()
 	f.mu.Lock()
-	stop, reading, h := f.stopReading, f.built, f.head
+	stop := f.stopReading
+	reading := f.built
+	h := f.head
 	f.mu.Unlock()
 	var err error
 	var rescuedUntil int64
@@ -151,7 +156,8 @@ func (f *Follower) sort(s spanlog.PartitionStatus, isLost func(from, to int64) b
 	until = min(s.Begin, f.position.Load())
 	for _, b := range f.unbuilt {
 		if b.fate == awaited && isLost(b.from, b.to) {
-			b.fate, until = orphaned, max(until, b.to)
+			b.fate = orphaned
+			until = max(until, b.to)
 		}
 	}
 	if f.readFrom > s.Next() {

@@ -37,7 +37,8 @@ func (r *Register) IsDispensable(i ring.Instance) bool {
 	}
 	isSilent := time.Since(rec.heardAt) > v.Ingesters.Config().HeartbeatTimeout // otherwise only its gossip fails
 	isOver := r.succeeds(rec) || time.Since(time.Unix(i.Timestamp, 0)) > successorWait
-	return isSilent && isOver && !isNeeded(rec, disks) && canDoWithout(v.Ingesters, i.Zone)
+	isDead := isSilent && isOver
+	return isDead && !isNeeded(rec, disks) && canDoWithout(v.Ingesters, i.Zone)
 }
 
 // IsReplacedOwner reports whether this process has replaced a live-store that has died and has left its ring, while

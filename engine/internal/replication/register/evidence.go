@@ -19,57 +19,108 @@ import (
 // closerDelay staggers the members, so that one of them usually closes a record alone.
 const closerDelay = 3 * lookPeriod
 
-// settle closes the records of absent disks and raises the copies in the own record, if there is evidence for that.
-func (o *Own) settle(ctx context.Context) {
+// inquiry says why a replica wants to know whether all members have copied their shares since some moment.
+type inquiry struct {
+	since time.Time
+	// hasClosable says that a yes would close the records of absent disks. closes says that it is this member's turn.
+	hasClosable, closes bool
+	// raises says that a yes would let the own record claim more copies, as after the replication factor has risen.
+	raises bool
+	// readies says that a yes would let a rollout stop the next replica.
+	readies bool
+	// isReplaced says that a new disk has come for an absent one, so the members need not wait for its return.
+	isReplaced bool
+	isMember   bool
+}
+
+func (q inquiry) isDue() bool {
+	hasReason := q.closes || q.raises || q.readies
+	return q.isMember && hasReason
+}
+
+// useEvidence closes the records of absent disks and raises the copies in the own record, if there is evidence for that.
+func (o *Own) useEvidence(ctx context.Context) {
 	if o.cfg.Replica.Redundancy().Spread != o.spread { // the ring has changed since the last update
 		return
 	}
-	r, v := o.r, o.r.cfg.View()
-	r.mu.Lock()
-	absent, since := o.absentPartners(v)
-	isNew, isWeak := o.holdsUpRollout(absent), o.isWeak()
-	isReplaced := len(absent) > 0 && (isNew || r.newDiskAt.After(since.Add(-o.cfg.LongestExport)))
-	members := v.members(&o.cfg.Holder)
-	rank := slices.IndexFunc(members, func(i *ring.Instance) bool { return i.ID == o.cfg.Holder.Instance })
-	hasWork := len(closable(absent)) > 0
-	if h := o.record; hasWork && h.State == ringapi.HolderHolds && !o.spread.Has(ringapi.SpreadOf(&h)) {
-		weakest := o.spread.Weakest(ringapi.SpreadOf(&h)) // too few members are left for the copies that it claims
-		h.Copies, h.ZoneAware = weakest.Copies, weakest.ZoneAware
-		o.change(h)
-	}
-	closes := hasWork && (isNew || time.Since(since) >= time.Duration(rank)*closerDelay)
-	if (isWeak || isNew) && o.weakAt.After(since) {
-		since = o.weakAt
-	}
-	r.mu.Unlock()
-	if isReplaced {
+	q := o.prepareInquiry()
+	if q.isReplaced {
 		o.cfg.Replica.CopyAbsentShares()
 	}
-	isDue := closes || isWeak || isNew
-	if rank < 0 || !isDue || !o.cfg.Replica.AllAreComplete(ctx, since) {
+	if !q.isDue() || !o.cfg.Replica.AllAreComplete(ctx, q.since) {
 		return
 	}
 	witnesses := o.witnesses()
-	r.pollAll(ctx, witnesses, nil) // for the last records of the members, and of disks that only they know
-	if hasWork {
+	o.r.pollAll(ctx, witnesses, nil) // for the last records of the members, and of disks that only they know
+	if q.hasClosable {
 		o.handOver(ctx)
 	}
-	v = r.cfg.View()
+	if closed := o.concludeInquiry(q.since); len(closed) > 0 {
+		o.r.pollAll(ctx, witnesses, closed)
+	}
+}
+
+// prepareInquiry also lowers the claim of the own record if too few members are left for it. That must come before
+// the records of the absent disks are closed, because these disks still count as copies.
+func (o *Own) prepareInquiry() (q inquiry) {
+	r := o.r
+	v := r.cfg.View()
 	r.mu.Lock()
-	absent, latest := o.absentPartners(v)
-	if h := o.record; o.isWeak() && !o.weakAt.After(since) {
-		h.Copies, h.ZoneAware = o.spread.Copies, o.spread.ZoneAware
-		o.change(h)
+	defer r.mu.Unlock()
+	absent, since := o.absentPartners(v)
+	q.since = since
+	q.readies = o.holdsUpRollout(absent)
+	q.raises = o.isWeak()
+	q.hasClosable = len(closable(absent)) > 0
+	hasNewDisk := q.readies || r.newDiskAt.After(since.Add(-o.cfg.LongestExport))
+	q.isReplaced = len(absent) > 0 && hasNewDisk
+
+	rank := slices.IndexFunc(v.members(&o.cfg.Holder), func(i *ring.Instance) bool { return i.ID == o.cfg.Holder.Instance })
+	q.isMember = rank >= 0
+	hasTurn := q.readies || time.Since(since) >= time.Duration(rank)*closerDelay
+	q.closes = q.hasClosable && hasTurn
+	if q.hasClosable {
+		o.claimNoMoreThanRing()
 	}
-	var news []entry
-	if !latest.After(since) {
-		news = o.closeCopied(v, closable(absent))
-		o.isReady = o.isReady || len(news) > 0 || len(closable(absent)) == 0
+	if (q.raises || q.readies) && o.weakAt.After(since) {
+		q.since = o.weakAt
 	}
-	r.mu.Unlock()
-	if len(news) > 0 {
-		r.pollAll(ctx, witnesses, news)
+	return q
+}
+
+// claimNoMoreThanRing lowers the copies in the own record to what the ring has members for. The caller holds mu.
+func (o *Own) claimNoMoreThanRing() {
+	h := o.record
+	if h.State != ringapi.HolderHolds || o.spread.Has(ringapi.SpreadOf(&h)) {
+		return
 	}
+	o.change(claiming(h, o.spread.Weakest(ringapi.SpreadOf(&h))))
+}
+
+// claiming returns a record with another claim of copies.
+func claiming(h ringapi.Holder, s ringapi.Spread) ringapi.Holder {
+	h.Copies = s.Copies
+	h.ZoneAware = s.ZoneAware
+	return h
+}
+
+// concludeInquiry applies the fact that all members have copied their shares since some moment, and returns the records
+// that it has closed. The fact says nothing about a weak push or a departure after that moment.
+func (o *Own) concludeInquiry(since time.Time) (closed []entry) {
+	r := o.r
+	v := r.cfg.View()
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	absent, lastDeparture := o.absentPartners(v)
+	if o.isWeak() && !o.weakAt.After(since) {
+		o.change(claiming(o.record, o.spread))
+	}
+	if lastDeparture.After(since) {
+		return nil
+	}
+	closed = o.closeCopied(v, closable(absent))
+	o.isReady = o.isReady || len(closed) > 0 || len(closable(absent)) == 0
+	return closed
 }
 
 // isWeak reports whether the record claims fewer copies than the ring promises. The caller holds mu.
@@ -86,7 +137,8 @@ func (o *Own) absentPartners(v View) (absent []census.Disk, since time.Time) {
 			rec := o.r.records[d.Disk]
 			// A push that the disk has stored can reach its partner later, and is acknowledged only then.
 			last := []time.Time{since, rec.absentSince.Add(o.cfg.LongestExport), rec.heardAt.Add(o.cfg.LongestExport)}
-			absent, since = append(absent, d), slices.MaxFunc(last, time.Time.Compare)
+			absent = append(absent, d)
+			since = slices.MaxFunc(last, time.Time.Compare)
 		}
 	}
 	return absent, since
@@ -109,7 +161,8 @@ func closable(absent []census.Disk) []census.Disk {
 // closeCopied closes the records of some absent disks whose spans the members have copied, and returns them. The caller
 // holds mu.
 func (o *Own) closeCopied(v View, absent []census.Disk) (closed []entry) {
-	r, state := o.r, ringapi.HolderCopied
+	r := o.r
+	state := ringapi.HolderCopied
 	for _, d := range r.look(v) {
 		switch {
 		case !isPartner(&d.Holder, &o.cfg.Holder) || d.InKafka:
@@ -129,7 +182,8 @@ func (o *Own) closeCopied(v View, absent []census.Disk) (closed []entry) {
 			r.log.Info("the other replicas have all spans of an absent replica", "instance", d.Name)
 		}
 		rec := r.learn(&entry{Holder: h})
-		rec.isDue, closed = true, append(closed, rec.entry)
+		rec.isDue = true
+		closed = append(closed, rec.entry)
 	}
 	nudge(r.wake)
 	return closed
@@ -155,7 +209,8 @@ func (o *Own) holdsUpRollout(absent []census.Disk) bool {
 
 // Ready returns an error until a rollout may stop the next replica.
 func (o *Own) Ready() error {
-	r, v := o.r, o.r.cfg.View()
+	r := o.r
+	v := o.r.cfg.View()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if o.record.State == "" {

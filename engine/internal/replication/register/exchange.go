@@ -13,8 +13,6 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
-	"github.com/ringctl/ringctl/engine/internal/support/census"
-	"github.com/ringctl/ringctl/engine/internal/support/gap"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
@@ -66,14 +64,17 @@ type responses map[witness]bool
 // lead is positive if the witnesses of a ring that have responded outweigh the others, and 0 if they weigh the same.
 // All zones have the same weight, so that the loss of the largest one leaves a majority. zones is their number.
 func (responded responses) lead(witnesses []witness, ringName string) (n, zones int) {
-	ahead, all := map[string]int{}, map[string]int{}
+	ahead := map[string]int{}
+	all := map[string]int{}
 	for _, w := range witnesses {
 		switch counts, ok := responded[w]; {
 		case w.ring != ringName:
 		case counts:
-			ahead[w.zone], all[w.zone] = ahead[w.zone]+1, all[w.zone]+1
+			ahead[w.zone] = ahead[w.zone] + 1
+			all[w.zone] = all[w.zone] + 1
 		case !ok:
-			ahead[w.zone], all[w.zone] = ahead[w.zone]-1, all[w.zone]+1
+			ahead[w.zone] = ahead[w.zone] - 1
+			all[w.zone] = all[w.zone] + 1
 		}
 	}
 	for zone := range all {
@@ -99,7 +100,8 @@ func (responded responses) areHalf(witnesses []witness, ringName string) bool {
 func (r *Register) poll(
 	ctx context.Context, witnesses []witness, news []entry, enough func(responded responses) bool,
 ) responses {
-	byAddr, responded := map[string][]witness{}, responses{}
+	byAddr := map[string][]witness{}
+	responded := responses{}
 	r.mu.Lock()
 	for _, w := range witnesses {
 		if o := r.owners[w.disk]; o != nil {
@@ -158,12 +160,7 @@ func (r *Register) exchange(ctx context.Context, addr string, expected []witness
 		}
 		r.mu.Unlock()
 		var err error
-		if theirs, err = r.cfg.Exchange(ctx, addr, ours); status.Code(err) == codes.Unimplemented {
-			for _, w := range expected { // the previous release, which learns the records from the ring
-				found[w] = true
-			}
-			return found
-		}
+		theirs, err = r.cfg.Exchange(ctx, addr, ours)
 		if err != nil {
 			return nil
 		}
@@ -281,72 +278,4 @@ func digestOf(h *ringapi.Holder) uint64 {
 		version = 0
 	}
 	return xxhash.Sum64String(fmt.Sprint(h.Disk, " ", version, h.State, h.Copies, h.ZoneAware))
-}
-
-// Ask returns nil when this process knows every record under which a span was acknowledged before the call.
-//
-// Half of the witnesses of each ring must respond, also of those of which the responses tell. The bucket can stand in
-// only for witnesses without an open record, because a replica also fences a record while the bucket is down.
-//
-// The bucket must be read too unless a witness has responded and all open disks serve. Otherwise a replica may have
-// fenced its record through the bucket, as the first one of a cluster or beyond a split of the network.
-func (r *Register) Ask(ctx context.Context) error {
-	v, responded := r.cfg.View(), responses{}
-	var witnesses []witness
-	areHalf := func(more responses) bool {
-		maps.Copy(responded, more)
-		return responded.areHalf(witnesses, ringapi.HeldByIngesters) && responded.areHalf(witnesses, ringapi.HeldByLiveStores)
-	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.readAt.IsZero() && r.failure == nil { // the exchanges must tell each disk its count in the bucket
-		r.mu.Unlock()
-		_ = r.read(ctx) // a failure is reported below
-		r.mu.Lock()
-	}
-	for {
-		asked := witnesses
-		witnesses = r.witnesses(v)
-		unasked := slices.DeleteFunc(slices.Clone(witnesses), func(w witness) bool { return slices.Contains(asked, w) })
-		if areHalf(nil) || len(unasked) == 0 {
-			break
-		}
-		r.mu.Unlock()
-		pending := slices.DeleteFunc(slices.Clone(witnesses), func(w witness) bool { return responded[w] })
-		maps.Copy(responded, r.poll(ctx, pending, nil, areHalf))
-		r.mu.Lock()
-	}
-	// A disk that the ring has just lost, or has never had, may be alive. No result may advise forgetting it then.
-	if unknown := slices.DeleteFunc(slices.Clone(witnesses), func(w witness) bool {
-		rec := r.records[w.disk]
-		return rec == nil || time.Since(rec.absentSince) >= patience || rec.responds()
-	}); len(unknown) > 0 {
-		r.mu.Unlock()
-		r.pollAll(ctx, unknown, nil)
-		r.mu.Lock()
-	}
-	isAway := func(d census.Disk) bool { return !d.Serves && isOpen(&d.Holder) }
-	hasWitness := slices.Contains(slices.Collect(maps.Values(responded)), true)
-	if areHalf(nil) && hasWitness && !r.readAt.IsZero() && !slices.ContainsFunc(r.look(v), isAway) {
-		return nil
-	}
-	failure := r.failure
-	if failure == nil {
-		r.mu.Unlock()
-		failure = r.read(ctx)
-		r.mu.Lock()
-	}
-	if failure != nil {
-		return gap.FromError(gap.Unlisted, "the records of absent replicas", failure)
-	}
-	witnesses = r.witnesses(v)
-	silent := slices.DeleteFunc(r.look(v), func(d census.Disk) bool {
-		isSilent := func(w witness) bool { _, ok := responded[w]; return w.disk == d.Disk && !ok }
-		return d.State != ringapi.HolderHolds || d.InKafka || responded.areHalf(witnesses, d.Ring) ||
-			!slices.ContainsFunc(witnesses, isSilent)
-	})
-	if len(silent) > 0 {
-		return census.Gaps(silent)[0]
-	}
-	return nil
 }

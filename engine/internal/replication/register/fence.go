@@ -24,11 +24,14 @@ var errUnfenced = status.Error(codes.Unavailable,
 func (o *Own) Refusal() error {
 	o.r.mu.Lock()
 	defer o.r.mu.Unlock()
-	if o.failures > 1 && isOpen(&o.record) && (o.fenced.Copies == 0 || !o.spread.Has(o.fenced)) {
+	if o.failures > 1 && isOpen(&o.record) && !o.isFencedFor(o.spread) {
 		return errUnfenced
 	}
 	return nil
 }
+
+// isFencedFor reports whether every query knows that the disk may have spans with a spread. The caller holds mu.
+func (o *Own) isFencedFor(s ringapi.Spread) bool { return o.fenced.Copies > 0 && s.Has(o.fenced) }
 
 // Admit returns nil when a stored push with a spread may be acknowledged. That takes calls only just after a
 // start, and for a push with fewer copies than all before it.
@@ -37,7 +40,7 @@ func (o *Own) Admit(ctx context.Context, s ringapi.Spread) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for {
-		if s.Copies == 0 { // a distributor of the previous release
+		if s.Copies == 0 { // the push names no placement
 			s = o.spread
 		}
 		if !s.Has(o.spread) {
@@ -46,11 +49,9 @@ func (o *Own) Admit(ctx context.Context, s ringapi.Spread) error {
 		h := o.record
 		takes := isOpen(&h) && s.Copies > 0
 		if takes && !s.Has(ringapi.SpreadOf(&h)) {
-			weakest := s.Weakest(ringapi.SpreadOf(&h))
-			h.Copies, h.ZoneAware = weakest.Copies, weakest.ZoneAware
-			o.change(h)
+			o.change(claiming(h, s.Weakest(ringapi.SpreadOf(&h))))
 		}
-		if takes && o.fenced.Copies > 0 && s.Has(o.fenced) && r.records[h.Disk].Holder == o.record {
+		if takes && o.isFencedFor(s) && r.records[h.Disk].Holder == o.record {
 			return nil
 		}
 		nudge(o.wake)
@@ -60,46 +61,89 @@ func (o *Own) Admit(ctx context.Context, s ringapi.Spread) error {
 	}
 }
 
+// audience says who has heard of a record.
+type audience struct {
+	mostWitnesses bool // more than half of all witnesses of its ring
+	mostHealthy   bool // more than half of those that the ring shows as healthy
+	bucket        bool // it has the record, and was read afterwards
+}
+
+// fences reports whether no later query can overlook the record.
+//
+// Usually most witnesses have noted it, and every query asks one of them. After a power cut, most may be down. The
+// bucket must then have the record, since a query reads the bucket while an open disk is down. Most of the healthy
+// witnesses must still be told, because a query may reach them although this process does not.
+//
+// A ring without witnesses counts as told. So the first disk of a cluster fences its record while the bucket is down,
+// which is right because a query without a witness then fails.
+func (a audience) fences() bool { return a.mostWitnesses || (a.bucket && a.mostHealthy) }
+
 // fence tells the witnesses the record, unless it is fenced.
-//
-// More than half of them must note it. If so many are down, the bucket must have the record, since a query then reads
-// the bucket. Most of the healthy witnesses must still be told, because a query may reach them although this process
-// does not.
-//
-// Disks that find no majority may not know each other, as when they found their ring together. So each reads the bucket
-// after writing to it: of any two, at least one finds the other, and tells it. If the bucket is down, a disk without
-// any witness still fences its record, since a query without a witness then fails.
-//
-// The members that a new disk cannot reach have no reason to miss it. So it also waits until their queries have read
-// the bucket again.
 func (o *Own) fence(ctx context.Context) {
 	r := o.r
 	r.mu.Lock()
 	h := o.record
 	wasFenced := o.fenced == ringapi.SpreadOf(&h)
-	if !isOpen(&h) || (wasFenced && !o.isJoining()) {
+	isJoining := o.isJoining()
+	if !isOpen(&h) || (wasFenced && !isJoining) {
 		r.mu.Unlock()
 		return
 	}
-	news := []entry{r.records[h.Disk].entry}
+	news := r.records[h.Disk].entry
 	r.mu.Unlock()
-	isUnknown := o.isJoining() && !wasFenced
+
+	heard := o.tell(ctx, news, h.Ring, wasFenced)
+	// The members that a new disk cannot reach have no reason to miss it. So it waits until their queries have read the
+	// bucket again.
+	isUnknown := isJoining && !wasFenced
+	if isUnknown && heard.bucket && !heard.mostWitnesses {
+		_ = clock.Sleep(ctx, freshFor) // ctx is checked below
+	}
+
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if !wasFenced {
+		o.failures++
+	}
+	if ctx.Err() != nil || !heard.fences() || !covers(&h, &o.record) {
+		return
+	}
+	o.fenced = ringapi.SpreadOf(&h)
+	o.failures = 0
+	o.isWitness = o.isWitness || heard.mostWitnesses
+	o.hasMet = o.hasMet || heard.mostWitnesses
+	r.announce()
+}
+
+// covers reports whether the fence of a record also holds for the record that the disk has now.
+func covers(told, now *ringapi.Holder) bool {
+	return now.Disk == told.Disk && ringapi.HolderIsOpen(now) && ringapi.SpreadOf(told).Has(ringapi.SpreadOf(now))
+}
+
+// tell sends a record to the witnesses and to the bucket.
+//
+// Disks that find no majority may not know each other, as when they found their ring together. So each reads the bucket
+// after writing to it: of any two, at least one finds the other, and tells it.
+func (o *Own) tell(ctx context.Context, e entry, ringName string, wasFenced bool) (heard audience) {
+	r := o.r
+	news := []entry{e}
 	stored := make(chan error, 1)
 	go func() { stored <- r.writeDue(context.WithoutCancel(ctx), false) }()
 	witnesses := o.witnesses()
 	responded := r.poll(ctx, witnesses, news, func(responded responses) bool {
-		n, _ := responded.lead(witnesses, h.Ring)
+		n, _ := responded.lead(witnesses, ringName)
 		return n > 0
 	})
+	lead, _ := responded.lead(o.witnesses(), ringName) // responses may name more witnesses
+	needsBucket := lead <= 0 && !wasFenced
 	var impatient <-chan time.Time
-	if n, _ := responded.lead(o.witnesses(), h.Ring); n > 0 || wasFenced { // responses may name more witnesses
+	if !needsBucket {
 		impatient = time.After(patience / 2) // the bucket only matters if all these witnesses lose their disks
 	}
-	hasBucket := false
 	select {
 	case err := <-stored:
-		if impatient == nil {
-			hasBucket = err == nil && r.read(ctx) == nil
+		if needsBucket {
+			heard.bucket = err == nil && r.read(ctx) == nil
 			maps.Copy(responded, r.pollAll(ctx, o.witnesses(), news))
 		}
 	case <-impatient:
@@ -107,23 +151,10 @@ func (o *Own) fence(ctx context.Context) {
 	}
 	r.saveFile()
 	witnesses = o.witnesses()
-	isMajority := responded.areMost(witnesses, h.Ring)
-	if isUnknown && hasBucket && !isMajority {
-		_ = clock.Sleep(ctx, freshFor) // ctx is checked below
-	}
+	heard.mostWitnesses = responded.areMost(witnesses, ringName)
 	healthy := slices.DeleteFunc(witnesses, func(w witness) bool { return !w.isHealthy })
-	isFenced := ctx.Err() == nil && (isMajority || (hasBucket && responded.areMost(healthy, h.Ring)))
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if !wasFenced {
-		o.failures++
-	}
-	if now := &o.record; isFenced && now.Disk == h.Disk && ringapi.HolderIsOpen(now) &&
-		ringapi.SpreadOf(&h).Has(ringapi.SpreadOf(now)) {
-		o.fenced, o.isWitness, o.failures = ringapi.SpreadOf(&h), o.isWitness || isMajority, 0
-		o.hasMet = o.hasMet || isMajority
-		r.announce()
-	}
+	heard.mostHealthy = responded.areMost(healthy, ringName)
+	return heard
 }
 
 // isJoining reports whether the disk may not know the records that were fenced before it came. It learns them when
@@ -135,9 +166,10 @@ func (o *Own) isJoining() bool { return o.id.isNew && !o.isWitness && !o.record.
 func (o *Own) handOver(ctx context.Context) {
 	r := o.r
 	r.mu.Lock()
-	isNeedless := (r.failure != nil && !r.readAt.IsZero()) || o.record.State != ringapi.HolderHolds || o.record.InKafka
+	isBucketDown := r.failure != nil && !r.readAt.IsZero()
+	holdsPushes := o.record.State == ringapi.HolderHolds && !o.record.InKafka
 	r.mu.Unlock()
-	if isNeedless || r.read(ctx) != nil {
+	if isBucketDown || !holdsPushes || r.read(ctx) != nil {
 		return
 	}
 	r.mu.Lock()

@@ -48,7 +48,7 @@ func (r *Register) saveFile() {
 	r.mu.Lock()
 	unsaved := r.unsaved
 	for _, rec := range r.records {
-		if unsaved && !r.isForeign(rec) && (mayHold(&rec.Holder) || !rec.isStored()) {
+		if unsaved && !r.isForeign(rec) && rec.isUnfinished() {
 			saved.Records = append(saved.Records, rec.entry)
 		}
 	}

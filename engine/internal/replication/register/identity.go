@@ -50,7 +50,8 @@ func (id identity) renewed() (identity, error) {
 	random := make([]byte, 6)
 	rand.Read(random) // never returns an error
 	random[0] |= 1    // a mark of 0 stands for none
-	id.disk, id.isNew = hex.EncodeToString(random), true
+	id.disk = hex.EncodeToString(random)
+	id.isNew = true
 	return id, durable.WriteFile(filepath.Join(id.dir, idFile), []byte(id.disk+"\n"))
 }
 

@@ -51,6 +51,8 @@ func (o object) isClosed() bool {
 	return states[o.state] == ringapi.HolderCopied || states[o.state] == ringapi.HolderEmpty
 }
 
+func (o object) mayHold() bool { return mayHold(&ringapi.Holder{State: states[o.state]}) }
+
 func (o object) isOlderThan(age time.Duration) bool {
 	return !o.modified.IsZero() && time.Since(o.modified) > age
 }

@@ -7,8 +7,6 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/replication/replica"
-	"github.com/ringctl/ringctl/engine/internal/support/census"
-	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
@@ -89,8 +87,11 @@ func (r *Register) Keep(cfg OwnConfig) *Own {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	// A damaged disk is like a copy. But if the spans had no other copy, the replica marks results by itself.
-	if last := r.records[o.id.disk]; o.id.disk == "" || (cfg.Damaged && (last == nil || last.Copies > 1)) {
-		if o.renew() && last != nil && mayHold(&last.Holder) {
+	last := r.records[o.id.disk]
+	hadOtherCopies := last == nil || last.Copies > 1
+	if o.id.disk == "" || (cfg.Damaged && hadOtherCopies) {
+		isStored := o.renew()
+		if isStored && last != nil && mayHold(&last.Holder) {
 			cfg.EndLoss()
 		}
 	}
@@ -110,7 +111,10 @@ func (o *Own) renew() bool {
 	if err != nil {
 		o.r.log.Warn("cannot store the ID of the disk, so the next start will look like a new disk", "err", err)
 	}
-	o.r.owners[o.id.disk], o.isCopy, o.isWitness, o.fenced = o, false, false, ringapi.Spread{}
+	o.r.owners[o.id.disk] = o
+	o.isCopy = false
+	o.isWitness = false
+	o.fenced = ringapi.Spread{}
 	return err == nil
 }
 
@@ -130,7 +134,7 @@ func (o *Own) Run(ctx context.Context) error {
 		isDue := o.pause(ctx, lookPeriod)
 		o.spreadCount(ctx, isDue)
 		if isDue {
-			o.settle(ctx)
+			o.useEvidence(ctx)
 		}
 	}
 	o.end(context.WithoutCancel(ctx))
@@ -167,14 +171,16 @@ const idleTurns = 10
 func (o *Own) spreadCount(ctx context.Context, isDue bool) {
 	r := o.r
 	r.mu.Lock()
-	id, arrivals := o.id, o.arrivals
+	id := o.id
+	arrivals := o.arrivals
 	hasArrivals := arrivals != o.counted && (isDue || o.idle > 0)
 	if hasArrivals {
 		o.idle = 0
 	} else if isDue {
 		o.idle++
 	}
-	isDue = hasArrivals || (isDue && (o.idle <= 2 || o.idle%idleTurns == 0))
+	isIdleTurn := o.idle <= 2 || o.idle%idleTurns == 0
+	isDue = hasArrivals || (isDue && isIdleTurn)
 	r.mu.Unlock()
 	if !isDue {
 		return
@@ -182,7 +188,9 @@ func (o *Own) spreadCount(ctx context.Context, isDue bool) {
 	if hasArrivals {
 		if next, err := id.storeNextCount(); err == nil { // a full disk is reported by the store
 			r.mu.Lock()
-			o.id.first, o.id.count, o.counted = cmp.Or(id.first, next), next, arrivals
+			o.id.first = cmp.Or(id.first, next)
+			o.id.count = next
+			o.counted = arrivals
 			r.mu.Unlock()
 		}
 	}
@@ -205,177 +213,6 @@ func (o *Own) NoteArrival() {
 	if o.idle > 0 {
 		nudge(o.wake)
 	}
-}
-
-// extent is a range of timestamps. The zero value is empty.
-type extent struct{ from, to time.Time }
-
-func heldBy(s Store, visible time.Duration) (e extent) {
-	if s != nil {
-		e.from, e.to = s.Held(visible)
-	}
-	return e
-}
-
-func (e extent) isEmpty() bool { return e.to.IsZero() }
-
-func (e extent) union(o extent) extent {
-	if e.isEmpty() || (!o.isEmpty() && o.from.Before(e.from)) {
-		e.from = o.from
-	}
-	if o.to.After(e.to) {
-		e.to = o.to
-	}
-	return e
-}
-
-// countPeriod bounds the age of the count in the bucket, which is all that is left if every volume is restored. While the
-// disk has spans outside the bucket, these writes also tell other installations that its process runs.
-const countPeriod = time.Minute
-
-// update makes the record describe the disk as it is now.
-func (o *Own) update() {
-	r := o.r
-	r.mu.Lock()
-	arrivals := o.arrivals
-	r.mu.Unlock()
-	pushed, fromKafka := heldBy(o.cfg.Pushed, r.cfg.Visible), heldBy(o.cfg.FromKafka, r.cfg.Visible)
-	now, expects, isDone := o.cfg.Replica.Redundancy(), o.cfg.Expects(), o.cfg.Done()
-	v := r.cfg.View()
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if o.arrivals != arrivals && pushed.isEmpty() { // the first span has come just now
-		nudge(o.wake)
-		return
-	}
-	if now.Copies > 0 && now.Spread != o.spread {
-		o.spread, o.weakAt = now.Spread, time.Now()
-	}
-	h := o.lastRecord()
-	o.hasSpans = !pushed.isEmpty()
-	o.isApart = o.staysApart(v)
-	o.isWitness = o.isWitness && !o.isApart // it may have needed no record before it could read the bucket
-	switch {
-	case isDone, o.isApart:
-		h = o.empty()
-	case !pushed.isEmpty():
-		spread := ringapi.SpreadOf(&h)
-		if h.State != ringapi.HolderHolds || h.InKafka {
-			spread = o.spread
-		} else if o.arrivals != o.counted { // a copy has as many other copies as the ring has owners
-			spread = spread.Weakest(o.spread)
-		}
-		h = holding(h, pushed.union(fromKafka), spread)
-	case expects: // before the first push too, so that no disk can take spans and vanish unnoticed
-		spans, spread := fromKafka, ringapi.SpreadOf(&h)
-		if o.isAlone() { // the bucket must know that before the first push, at which it may be down
-			spread = o.spread
-		} else if !isOpen(&h) { // only a push shows that there are single copies; a ring may be small because gossip is late
-			spread = ringapi.Spread{Copies: 2}
-		}
-		if spans.isEmpty() && !h.To.IsZero() { // an idle replica changes nothing
-			spans = extent{h.From, h.To.Add(-ringapi.HolderStep)}
-		} else if step := time.Now().Truncate(ringapi.HolderStep); spans.isEmpty() {
-			spans = extent{step, step}
-		}
-		h = holding(h, spans, spread.Strongest(o.spread))
-	case !fromKafka.isEmpty():
-		h = holding(h, fromKafka, ringapi.Spread{Copies: 1})
-		h.InKafka = true
-	default:
-		h = o.empty()
-	}
-	if h != o.record && h.State == ringapi.HolderHolds && now.KeysPercent != nil { // alone it is not worth a change
-		h.KeysPercent = now.KeysPercent()
-	}
-	o.change(h)
-}
-
-// staysApart reports whether this is a new disk without spans, whose ring has no more disks than it lacks. The absent
-// disks may be a running cluster that this process cannot reach, and an open record would count against the queries of
-// that cluster. The first push opens the record. It cannot be overlooked, because without a majority, a fence needs
-// the bucket. The caller holds mu.
-func (o *Own) staysApart(v View) bool {
-	isUsed := o.arrivals > 0 || o.hasSpans || o.cfg.FromKafka != nil
-	if !o.id.isNew || o.hasMet || isUsed {
-		return false
-	}
-	absent, _ := o.absentPartners(v)
-	open := slices.DeleteFunc(absent, func(d census.Disk) bool { return !isOpen(&d.Holder) })
-	return len(open) > 0 && len(open) >= len(v.members(&o.cfg.Holder))
-}
-
-// isAlone reports whether neither the ring nor the bucket has shown a partner for a while. The caller holds mu.
-func (o *Own) isAlone() bool {
-	for disk, rec := range o.r.records {
-		isOther := disk != o.id.disk && !o.r.isForeign(rec)
-		if isOther && mayHold(&rec.Holder) && isPartner(&rec.Holder, &o.cfg.Holder) {
-			return false
-		}
-	}
-	return o.spread.Copies == 1 && !o.r.readAt.IsZero() && time.Since(o.weakAt) >= closerDelay
-}
-
-// lastRecord returns the last record of the spans on this disk, at the start from the last process. It
-// renews the ID of a copy. The caller holds mu.
-func (o *Own) lastRecord() ringapi.Holder {
-	h := o.record
-	if h.State == "" {
-		h = o.empty()
-		known := cmp.Or(o.r.records[o.id.disk], new(record))
-		if mayHold(&known.Holder) {
-			h.State, h.From, h.To, h.InKafka = ringapi.HolderHolds, known.From, known.To, known.InKafka
-			h.Copies, h.ZoneAware = known.Copies, known.ZoneAware
-		} else if o.hadSpans && (known.State == "" || known.State == ringapi.HolderEmpty) {
-			h.State, h.Copies = ringapi.HolderHolds, 1 // the last process may have been no part of a cluster
-		}
-	}
-	if o.isCopy {
-		o.r.log.Warn("this disk is an older copy of the disk that has run here; it lacks the later spans", "disk", o.id.disk)
-		o.renew()
-	}
-	h.Disk = o.id.disk
-	return h
-}
-
-// holding returns a record for some spans. Its range reaches one step further, so that it seldom changes.
-func holding(h ringapi.Holder, spans extent, s ringapi.Spread) ringapi.Holder {
-	h.State, h.InKafka, h.Copies, h.ZoneAware = ringapi.HolderHolds, false, max(s.Copies, 1), s.ZoneAware
-	h.From, h.To = spans.from.UTC(), spans.to.Add(ringapi.HolderStep).UTC()
-	return h
-}
-
-func (o *Own) empty() ringapi.Holder {
-	h := o.cfg.Holder
-	h.Disk, h.Version, h.State = o.id.disk, o.record.Version, ringapi.HolderEmpty
-	return h
-}
-
-// change publishes a record, unless it is the current one. The caller holds mu.
-func (o *Own) change(h ringapi.Holder) {
-	r := o.r
-	known := cmp.Or(r.records[h.Disk], new(record))
-	// Others may close the record while they cannot reach this disk. A new version overrules that.
-	if known.Holder != o.record || h.State != ringapi.HolderHolds || h.InKafka {
-		o.fenced = ringapi.Spread{}
-	}
-	isOld := time.Since(time.UnixMilli(h.Version)).Abs() > countPeriod
-	isCountDue := isOld && (known.Count != o.id.count || o.hasSpans)
-	isIdle := isOpen(&h) && !o.hasSpans
-	if h == o.record && known.Holder == h && known.Idle == isIdle && !isCountDue {
-		return
-	}
-	if o.fenced.Copies > 0 { // a query may learn this record at once
-		o.fenced = o.fenced.Strongest(ringapi.SpreadOf(&h))
-	}
-	h.Version = max(time.Now().UnixMilli(), known.Version+1)
-	o.record = h
-	o.isWitness = o.isWitness || (h.State == ringapi.HolderEmpty && !o.isApart)
-	r.learn(&entry{Holder: h, Addr: o.cfg.Addr, Count: o.id.count, installation: r.installation, Idle: isIdle}).isDue = true
-	marks := ringapi.HolderMarks(&h)
-	o.cfg.Replica.NoteDisk(marks[ring.MarkDisk])
-	o.cfg.Publish(marks)
-	nudge(r.wake)
 }
 
 // end writes the record of a replica that has stopped. Only now is its range of time final.

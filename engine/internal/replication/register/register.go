@@ -8,7 +8,7 @@
 //  1. A span is acknowledged only under a record that no later query can overlook, and that claims no more copies than
 //     the span has (fence.go, exchange.go).
 //  2. A record claims more copies or stops counting only through evidence. Its replica has uploaded the spans, all
-//     members have copied them, or an operator has given them up (settle.go). Time and the removal of a ring entry are no
+//     members have copied them, or an operator has given them up (evidence.go). Time and the removal of a ring entry are no
 //     evidence.
 //  3. A disk that has lost spans has a new ID (identity.go).
 //
@@ -132,17 +132,24 @@ func Open(cfg Config, log *slog.Logger) *Register {
 func (r *Register) learn(e *entry) *record {
 	known := r.records[e.Disk]
 	if known == nil {
-		known, r.newDiskAt = new(record), time.Now()
+		known = new(record)
+		r.newDiskAt = time.Now()
 		r.records[e.Disk] = known
 	}
 	addr := cmp.Or(known.Addr, e.Addr)
 	whose := known.completedBy(e.installation)
 	if objectOf(&e.Holder).compare(objectOf(&known.Holder)) > 0 {
 		digest := digestOf(&e.Holder)
-		r.unsaved = r.unsaved || (digest != known.digest && (mayHold(&e.Holder) || mayHold(&known.Holder)))
+		concernsSpans := mayHold(&e.Holder) || mayHold(&known.Holder)
+		if concernsSpans && digest != known.digest {
+			r.unsaved = true
+		}
 		addr = cmp.Or(e.Addr, addr)
 		whose = e.completedBy(whose)
-		known.entry, known.digest, known.learnedAt, known.isDue = *e, digest, time.Now(), false
+		known.entry = *e
+		known.digest = digest
+		known.learnedAt = time.Now()
+		known.isDue = false
 	}
 	known.Addr = addr
 	known.installation = whose
@@ -245,9 +252,11 @@ func (r *Register) Absent() []ringapi.Absence {
 	defer r.mu.Unlock()
 	disks := slices.DeleteFunc(r.look(v), func(d census.Disk) bool {
 		isStarting := !d.InRing && d.Responds && r.records[d.Disk].count == 0 // its record is faster than gossip
-		return d.Serves || isStarting || !mayHold(&d.Holder) || (d.InKafka && v.hasOwner(d.Partition, time.Now()))
+		isReadable := d.Serves || (d.InKafka && v.hasOwner(d.Partition, time.Now()))
+		return isReadable || isStarting || !mayHold(&d.Holder)
 	})
-	away, records := census.Absences(disks), census.Holders(disks)
+	away := census.Absences(disks)
+	records := census.Holders(disks)
 	isUnknownToRing := func(h ringapi.Holder) bool {
 		return h.Ring != ringapi.HeldByIngesters || !r.records[h.Disk].absentSince.IsZero()
 	}
@@ -313,7 +322,8 @@ func (r *Register) Forget(ctx context.Context, req ringapi.ForgetDisks) error {
 	}
 	lost := ringapi.LostHolders(append(gone, named...))
 	if len(lost) > 0 && !req.AcceptLoss {
-		named, lost = nil, nil
+		named = nil
+		lost = nil
 	}
 	for _, h := range named {
 		r.close(h, ringapi.HolderForgotten)

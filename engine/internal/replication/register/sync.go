@@ -72,11 +72,12 @@ func (r *Register) isReadDue() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	age := time.Since(r.readAt)
-	if r.failure != nil || r.readAt.Before(r.changedAt) || (r.cfg.Poll > 0 && age >= r.cfg.Poll) {
+	isPollDue := r.cfg.Poll > 0 && age >= r.cfg.Poll
+	if r.failure != nil || r.readAt.Before(r.changedAt) || isPollDue {
 		return true
 	}
 	for _, rec := range r.records {
-		if age >= awayPoll && rec.isAway() && (mayHold(&rec.Holder) || !rec.isStored()) {
+		if age >= awayPoll && rec.isAway() && rec.isUnfinished() {
 			return true
 		}
 	}
@@ -93,7 +94,8 @@ func (r *Register) read(ctx context.Context) error {
 	}
 	defer r.reading.Unlock()
 	r.mu.Lock()
-	isShared, began := r.readAt.After(called), time.Now()
+	isShared := r.readAt.After(called)
+	began := time.Now()
 	r.mu.Unlock()
 	if isShared {
 		return nil
@@ -122,35 +124,18 @@ func (r *Register) read(ctx context.Context) error {
 			delete(r.records, disk)
 		}
 	}
-	r.readAt, r.failure = began, nil
+	r.readAt = began
+	r.failure = nil
 	return nil
 }
 
+// readDisk learns the record of a disk from its objects, of which the latest comes last.
 func (r *Register) readDisk(ctx context.Context, objects []object) error {
 	latest := objects[len(objects)-1]
-	h := entry{Holder: ringapi.Holder{Disk: latest.disk, Version: latest.version, State: states[latest.state]}}
-	if !mayHold(&h.Holder) && latest.isOlderThan(keepClosed) {
+	if !latest.mayHold() && latest.isOlderThan(keepClosed) {
 		r.remove(ctx, objects)
 	}
-	r.mu.Lock()
-	known := r.records[latest.disk]
-	isFirst := r.readAt.IsZero() && (known == nil || !known.isRead)
-	isOver := !r.isOwn(latest.disk) && states[latest.state] == ringapi.HolderUploaded &&
-		latest.isOlderThan(r.cfg.Listed+24*time.Hour) // the clock of the bucket may be far off
-	isNews := known == nil || latest.compare(objectOf(&known.Holder)) > 0
-	if known != nil {
-		h.Ring, h.Instance = known.Ring, known.Instance
-	}
-	if isNews && (isOver || latest.isClosed()) {
-		r.learn(&h)
-	}
-	r.mu.Unlock()
-	// A ring entry lacks the count of its disk, and a copy of the disk may have written a later record with a lower count.
-	// So the first read takes every object.
-	for _, o := range slices.Backward(objects) {
-		if o.isClosed() || (isOver && o == latest) || (!isFirst && (!isNews || o != latest)) {
-			continue
-		}
+	for _, o := range slices.Backward(r.learnNames(objects)) {
 		h, err := read(ctx, r.cfg.Bucket, o)
 		if errors.Is(err, bucket.ErrNotFound) {
 			return r.readAgain(ctx, latest)
@@ -163,10 +148,41 @@ func (r *Register) readDisk(ctx context.Context, objects []object) error {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if known = r.records[latest.disk]; known != nil {
+	if known := r.records[latest.disk]; known != nil {
 		known.isRead = true
 	}
 	return nil
+}
+
+// learnNames learns what the names of a disk's objects say, and returns the objects whose content is needed too.
+//
+// That is usually only the latest object, and only if it is news. But a ring entry lacks the count of its disk, and a
+// copy of the disk may have written a later record with a lower count. So the first read takes the earlier objects too.
+func (r *Register) learnNames(objects []object) (unread []object) {
+	latest := objects[len(objects)-1]
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	known := r.records[latest.disk]
+	isFirst := r.readAt.IsZero() && (known == nil || !known.isRead)
+	isNews := known == nil || latest.compare(objectOf(&known.Holder)) > 0
+	isLongUploaded := !r.isOwn(latest.disk) && states[latest.state] == ringapi.HolderUploaded &&
+		latest.isOlderThan(r.cfg.Listed+24*time.Hour) // the clock of the bucket may be far off
+	nameSuffices := isLongUploaded || latest.isClosed()
+	if isNews && nameSuffices {
+		h := ringapi.Holder{Disk: latest.disk, Version: latest.version, State: states[latest.state]}
+		if known != nil {
+			h.Ring = known.Ring
+			h.Instance = known.Instance
+		}
+		r.learn(&entry{Holder: h})
+	}
+	if isFirst {
+		unread = slices.DeleteFunc(slices.Clone(objects[:len(objects)-1]), object.isClosed)
+	}
+	if !nameSuffices && (isFirst || isNews) {
+		unread = append(unread, latest)
+	}
+	return unread
 }
 
 // readAgain reads the object that has replaced one since it was listed, if there is any.
@@ -187,6 +203,9 @@ func (rec *record) isStored() bool {
 	return latest.compare(objectOf(&rec.Holder)) >= 0 || (latest.isClosed() && rec.State == ringapi.HolderEmpty)
 }
 
+// isUnfinished reports whether the disk may have spans, or the bucket lacks its record. The caller holds mu.
+func (rec *record) isUnfinished() bool { return mayHold(&rec.Holder) || !rec.isStored() }
+
 // isAway reports whether no running replica will write the record of a disk. The caller holds mu.
 func (rec *record) isAway() bool { return rec.isDown || !mayHold(&rec.Holder) }
 
@@ -201,8 +220,9 @@ func (r *Register) writeDue(ctx context.Context, ofOthers bool) error {
 	defer r.writing.Unlock()
 	var due []record
 	r.mu.Lock()
+	helpsOthers := ofOthers && r.failure == nil
 	for _, rec := range r.records {
-		isOverdue := ofOthers && r.failure == nil && rec.isAway() && time.Since(rec.learnedAt) >= awayPoll/2
+		isOverdue := helpsOthers && rec.isAway() && time.Since(rec.learnedAt) >= awayPoll/2
 		if (rec.isDue || isOverdue) && !rec.isStored() {
 			due = append(due, *rec)
 		}
@@ -249,7 +269,8 @@ func (r *Register) closeBuilt(ctx context.Context) {
 	var waiting []ringapi.Holder
 	r.mu.Lock()
 	for _, rec := range r.records {
-		if rec.InKafka && mayHold(&rec.Holder) && r.owners[rec.Disk] == nil && rec.isDown {
+		isAbsent := rec.isDown && r.owners[rec.Disk] == nil
+		if isAbsent && rec.InKafka && mayHold(&rec.Holder) {
 			waiting = append(waiting, rec.Holder)
 		}
 	}
@@ -257,7 +278,8 @@ func (r *Register) closeBuilt(ctx context.Context) {
 	for _, h := range waiting {
 		state := ringapi.HolderCopied
 		if !v.hasOwner(h.Partition, time.Now()) {
-			state, h.UploadedAt = ringapi.HolderUploaded, r.cfg.Built(ctx, h.Partition)
+			state = ringapi.HolderUploaded
+			h.UploadedAt = r.cfg.Built(ctx, h.Partition)
 		}
 		if state == ringapi.HolderCopied || !h.UploadedAt.IsZero() {
 			r.mu.Lock()

@@ -64,27 +64,33 @@ func isHealthy(r *ring.Ring, i *ring.Instance, now time.Time) bool {
 
 // look learns the records in the rings, and returns the disks whose records count. The caller holds mu.
 func (r *Register) look(v View) (disks []census.Disk) {
-	now, rings := time.Now(), v.rings()
+	now := time.Now()
+	rings := v.rings()
 	entries := r.learnPublished(rings)
 	for _, rec := range r.records {
-		members, member := rings[rec.Ring], entries[rec.Disk]
+		members := rings[rec.Ring]
+		member := entries[rec.Disk]
 		if !r.counts(rec) || (members == nil && rec.Ring != ringapi.HeldByKafka) {
-			rec.serves, rec.isDown, rec.absentSince = false, false, time.Time{}
+			rec.serves = false
+			rec.isDown = false
+			rec.absentSince = time.Time{}
 			continue
 		}
 		d := census.Disk{Absence: ringapi.Absence{Holder: rec.Holder, Name: rec.Instance}}
 		d.Mark, _ = strconv.ParseUint(rec.Disk, 16, 64) // every source of records checks the ID
 		if member == nil && members != nil {
 			if same, ok := members.InstanceByID(rec.Instance); ok && ringapi.DiskOf(same) == "" {
-				member, d.Mark = same, ringapi.MarkOf(same) // a process outside a cluster publishes no disk
+				member = same
+				d.Mark = ringapi.MarkOf(same) // a process outside a cluster publishes no disk
 			} else if ok {
 				d.Name += "@" + rec.Disk
 			}
 		}
 		d.InRing = member != nil
 		d.Responds = r.owners[rec.Disk] != nil || rec.responds()
-		d.Serves = d.InRing && isHealthy(members, member, now) &&
-			(rec.Ring != ringapi.HeldByLiveStores || v.owns(rec.Partition, member.ID))
+		if d.InRing && isHealthy(members, member, now) {
+			d.Serves = rec.Ring != ringapi.HeldByLiveStores || v.owns(rec.Partition, member.ID)
+		}
 		if rec.State == ringapi.HolderUploaded {
 			d.UploadAge = rec.uploadAge()
 		}
@@ -92,7 +98,8 @@ func (r *Register) look(v View) (disks []census.Disk) {
 			r.changedAt = now
 			nudge(r.wake)
 		}
-		rec.serves, rec.isDown = d.Serves, !d.Serves
+		rec.serves = d.Serves
+		rec.isDown = !d.Serves
 		if d.InRing {
 			rec.absentSince = time.Time{}
 		} else if rec.absentSince.IsZero() {

@@ -30,7 +30,8 @@ func (c *core) noteAbsences(before *ring.Ring, now time.Time) {
 		return
 	}
 	for _, i := range before.Writable().Instances() {
-		if i.ID != c.id && i.State == ring.Active && len(i.Tokens) > 0 && !isActive(i.ID) {
+		hadShare := i.State == ring.Active && len(i.Tokens) > 0
+		if i.ID != c.id && hadShare && !isActive(i.ID) {
 			c.absent[i.ID] = absence{i.Zone, c.lastHeard(&i, now)}
 		}
 	}
@@ -70,7 +71,9 @@ func (c *core) awaitsReturn(now time.Time) bool {
 		}
 	}
 	for i := range c.others {
-		if _, absent := c.absent[i.ID]; absent || (zone != "" && i.Zone == zone) || len(i.Tokens) == 0 {
+		_, isAbsent := c.absent[i.ID]
+		isInAbsentZone := zone != "" && i.Zone == zone
+		if isAbsent || isInAbsentZone || len(i.Tokens) == 0 {
 			continue
 		}
 		if !i.IsHealthy(ring.Write, cfg.HeartbeatTimeout, now) || i.Versions[ring.MarkStopping] != 0 {

@@ -50,7 +50,8 @@ func (l *link) canCoordinate() bool {
 
 // surveyRequest returns the request for a survey that covers some links, or nil if exchanges are the better way.
 func (c *core) surveyRequest(links []*link, now time.Time) *peerpb.SurveyRequest {
-	since, useful := now.UnixNano(), 0
+	since := now.UnixNano()
+	useful := 0
 	for _, l := range links {
 		if l.canSurvey(now) {
 			useful++
@@ -89,7 +90,8 @@ func (c *core) standing(l *link, f *findings) error {
 	if f == nil {
 		return errUndecided
 	}
-	m, a := f.members[l.id], l.agreement
+	m := f.members[l.id]
+	a := l.agreement
 	switch {
 	case f.silent[l.id]:
 		return errUnreachable

@@ -120,7 +120,8 @@ func (c *core) beginBackfill(b *backfill, x *exchange) {
 func (c *core) advanceBackfill(b *backfill, o outcome) {
 	switch {
 	case b.isOutdated():
-		b.step, b.err = step{}, errChanged
+		b.step = step{}
+		b.err = errChanged
 		return
 	case o.err != nil:
 		b.step, b.err = step{}, b.step.explain(o.err)
@@ -141,7 +142,8 @@ func (c *core) advanceBackfill(b *backfill, o outcome) {
 func (b *backfill) isOutdated() bool { return b.link.debt.changes != b.changes }
 
 func (c *core) queueCopies(b *backfill, tenantID string) {
-	o, d := c.owed(b.link, tenantID), &b.link.debt
+	o := c.owed(b.link, tenantID)
+	d := &b.link.debt
 	if len(o.recent) > 0 {
 		b.queue = append(b.queue, step{kind: stepCopy, tenant: tenantID, tokens: o.recent, since: d.from.cursor})
 	}
@@ -156,7 +158,8 @@ func (c *core) queueCopies(b *backfill, tenantID string) {
 
 func (c *core) nextCopy(b *backfill) {
 	if len(b.queue) > 0 {
-		b.step, b.queue = b.queue[0], b.queue[1:]
+		b.step = b.queue[0]
+		b.queue = b.queue[1:]
 		return
 	}
 	l := b.link

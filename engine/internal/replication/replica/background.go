@@ -22,7 +22,8 @@ func (r *Reconciler) reconcile(ctx context.Context) {
 	defer r.end()
 	exchange := func(to *conn) { r.refreshOrDetach(ctx, to, &wg) }
 	// Replicas that may hang have a backlog of their own, so that they do not hold up a repair.
-	usual, mayHang := &backlog{wg: &wg, exchange: exchange}, &backlog{wg: &wg, exchange: exchange}
+	usual := &backlog{wg: &wg, exchange: exchange}
+	mayHang := &backlog{wg: &wg, exchange: exchange}
 	tick := time.NewTicker(exchangePeriod)
 	defer tick.Stop()
 	for round := 0; ; {
@@ -77,7 +78,8 @@ func (r *Reconciler) refreshOrDetach(ctx context.Context, to *conn, wg *sync.Wai
 // due returns the replicas that need an exchange in a round; the doubtful ones may not respond. Without a survey, all
 // replicas need one.
 func (r *Reconciler) due(ctx context.Context, round int) (responsive, doubtful []*conn) {
-	every, coordinates := exchangePeriod, r.coordinator.expire()
+	every := exchangePeriod
+	coordinates := r.coordinator.expire()
 	if r.isQuiet() {
 		every = quietPeriod
 	}
@@ -124,7 +126,8 @@ func (r *Reconciler) isQuiet() bool {
 	now := r.lock()
 	defer r.mu.Unlock()
 	hasWork := func(to *conn) bool {
-		return to.failed.Load() || to.link.hasDebt() || to.link.lacking || to.link.disagreement != nil
+		lacksSpans := to.link.hasDebt() || to.link.lacking
+		return lacksSpans || to.failed.Load() || to.link.disagreement != nil
 	}
 	return now.Sub(r.core.changed).Abs() > quietAfter && !slices.ContainsFunc(r.connect(now), hasWork)
 }

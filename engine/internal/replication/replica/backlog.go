@@ -81,7 +81,8 @@ func (b *backlog) next() (to *conn, left int) {
 		b.workers--
 		return nil, 0
 	}
-	to, b.waiting = b.waiting[0], b.waiting[1:]
+	to = b.waiting[0]
+	b.waiting = b.waiting[1:]
 	return to, len(b.waiting)
 }
 

@@ -32,7 +32,8 @@ type forwardClock struct {
 // now returns the time in Unix ns.
 func (c *forwardClock) now() int64 {
 	wall := c.wall().UnixNano()
-	c.last, c.lastWall = max(wall, c.last+max(wall-c.lastWall, 0)/2), wall
+	c.last = max(wall, c.last+max(wall-c.lastWall, 0)/2)
+	c.lastWall = wall
 	c.maxAhead = max(c.maxAhead, c.last-wall)
 	return c.last
 }

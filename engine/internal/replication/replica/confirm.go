@@ -19,13 +19,16 @@ var errOtherView error = gap.Gap{Code: gap.OtherView, Text: query.OtherView}
 
 // checkView returns an error if the querier has planned a request with other rings than this replica knows.
 func (r *Reconciler) checkView(q *query.Request) error {
-	if q.View != 0 && q.View != r.cfg.View() || q.ViewTime != 0 && r.cfg.ViewTime != nil && q.ViewTime < r.cfg.ViewTime() {
+	hasOtherOwners := q.View != 0 && q.View != r.cfg.View()
+	isOlder := q.ViewTime != 0 && r.cfg.ViewTime != nil && q.ViewTime < r.cfg.ViewTime()
+	if hasOtherOwners || isOlder {
 		return errOtherView
 	}
 	if q.Placement == nil {
 		return nil
 	}
-	placed, theirs := r.cfg.snapshot(), spread{q.Placement.Factor, q.Placement.ZoneAware}
+	placed := r.cfg.snapshot()
+	theirs := spread{q.Placement.Factor, q.Placement.ZoneAware}
 	if own := placed.spread(); own.differs(theirs) {
 		return gap.New(gap.OtherView, "%s", own.contrast(r.cfg.ID, theirs, q.Placement.Process))
 	}
@@ -187,7 +190,8 @@ func (r *Reconciler) confirm(ctx context.Context, f *confirmation) error {
 	ctx, cancel := context.WithTimeout(ctx, confirmTimeout)
 	defer cancel()
 	if f.needsAll {
-		needed, reserve = append(needed, reserve...), nil
+		needed = append(needed, reserve...)
+		reserve = nil
 	}
 	err = r.judgeWith(ctx, f, needed, since)
 	if err != nil && len(reserve) > 0 && ctx.Err() == nil {
@@ -215,9 +219,11 @@ func (r *Reconciler) sortOut(f *confirmation, found *findings) (needed, reserve 
 		case to.exchanging.isLong(now), to.backfilling.isLong(now) && r.core.owes(to.link, f.tenant, f.wanted):
 			result = errCopying
 		case errors.Is(result, errUnreachable), to.isSlowerThan(limit):
-			result, reserve = errUnreachable, append(reserve, to)
+			result = errUnreachable
+			reserve = append(reserve, to)
 		default:
-			result, needed = errUnreachable, append(needed, to) // until its exchange has ended
+			result = errUnreachable
+			needed = append(needed, to) // until its exchange has ended
 		}
 		f.results[to.link.id] = result
 	}

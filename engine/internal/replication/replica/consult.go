@@ -52,7 +52,8 @@ func (r *Reconciler) planSurvey(tenantID string) (req *peerpb.SurveyRequest, kno
 	if tenantID != "" && r.calm.Load() {
 		order = func(rank uint64) uint64 { return hashOf(rank, rankOf(tenantID)) }
 	}
-	ownRank, links := order(rankOf(r.cfg.ID)), make([]*link, 0, len(conns))
+	ownRank := order(rankOf(r.cfg.ID))
+	links := make([]*link, 0, len(conns))
 	for _, to := range conns {
 		if to.failed.Load() {
 			continue

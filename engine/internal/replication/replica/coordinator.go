@@ -45,7 +45,8 @@ func (r *Reconciler) Survey(ctx context.Context, req *peerpb.SurveyRequest) (*pe
 		return nil, err
 	}
 	out := s.response(req)
-	out.Age, out.Took = int64(max(arrived.Sub(began), 0)), int64(time.Since(arrived))
+	out.Age = int64(max(arrived.Sub(began), 0))
+	out.Took = int64(time.Since(arrived))
 	return out, nil
 }
 
@@ -55,7 +56,8 @@ func (c *coordinator) share(
 ) (*survey, time.Time, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	arrived, maxAge := time.Now(), time.Duration(req.GetMaxAge())
+	arrived := time.Now()
+	maxAge := time.Duration(req.GetMaxAge())
 	l := c.lane(req.GetTenant(), arrived)
 	before := l.begunBefore(req.GetTicket())
 	for ctx.Err() == nil {
@@ -82,16 +84,20 @@ func (c *coordinator) share(
 
 // runNext runs a survey for the waiting callers of a lane. The caller holds mu.
 func (c *coordinator) runNext(l *lane, run func(since int64) *survey) {
-	since, began := l.wanted, time.Now()
+	since := l.wanted
+	began := time.Now()
 	l.begun++
-	l.running, l.wanted = make(chan struct{}), 0
+	l.running = make(chan struct{})
+	l.wanted = 0
 	defer func() {
 		close(l.running)
 		l.running = nil
 	}()
 	var s *survey
 	c.unlocked(func() { s = run(since) })
-	l.last, l.lastNumber, l.lastBegan = s, l.begun, began
+	l.last = s
+	l.lastNumber = l.begun
+	l.lastBegan = began
 }
 
 func (c *coordinator) unlocked(f func()) {
@@ -138,7 +144,8 @@ const maxNarrowings = 3
 // runSurvey collects and compares the sums of all replicas, for one tenant or for all ("").
 func (r *Reconciler) runSurvey(ctx context.Context, tenantID string, since int64) *survey {
 	r.m.surveys.Inc()
-	forQuery, leftOut := tenantID != "", flightTime
+	forQuery := tenantID != ""
+	leftOut := flightTime
 	if forQuery {
 		leftOut = 0
 	}
@@ -189,7 +196,9 @@ func (r *Reconciler) collect(
 		from *conn
 		sums *peerpb.SumsResponse // nil after an error, which makes the member silent
 	}
-	began, results, pending := time.Now(), make(chan result, len(conns)), map[*conn]bool{}
+	began := time.Now()
+	results := make(chan result, len(conns))
+	pending := map[*conn]bool{}
 	for _, to := range conns {
 		pending[to] = true
 		go func() {

@@ -54,7 +54,8 @@ func (r *Reconciler) copy(ctx context.Context, t *transfer) error {
 		case n > req.Parts && t.forQuery:
 			return errCopying
 		case n > req.Parts:
-			req.Part, req.Parts = ^uint64(0), n // the loop starts again at 0
+			req.Part = ^uint64(0)
+			req.Parts = n // the loop starts again at 0
 			t.task.many.Store(true)
 			continue
 		}
@@ -73,7 +74,8 @@ func (r *Reconciler) copy(ctx context.Context, t *transfer) error {
 
 // copyAbsent copies the listed spans that are not here, and returns how many.
 func (r *Reconciler) copyAbsent(ctx context.Context, t *transfer, keys []uint64) (int, error) {
-	missing, began := setOf(keys), r.cfg.Now()
+	missing := setOf(keys)
+	began := r.cfg.Now()
 	if err := r.removeHeld(ctx, t, missing); err != nil {
 		return 0, err
 	}
@@ -141,7 +143,8 @@ func takeFrom(set map[uint64]struct{}, keys []uint64) []uint64 {
 // removeHeld removes the keys of the spans that this replica holds, of those that a transfer has listed. Spans that are
 // on their way here arrive within arrivalWait.
 func (r *Reconciler) removeHeld(ctx context.Context, t *transfer, keys map[uint64]struct{}) error {
-	since, held := t.since.here(t.ahead), r.store
+	since := t.since.here(t.ahead)
+	held := r.store
 	if r.cfg.Now().Sub(since) < 2*flightTime {
 		if t.from.listsOld.Load() { // the wait for old spans would delay every count during the peer's copy
 			if err := held.RemoveHeld(ctx, t.tenant, since.Add(-flightTime), keys); err != nil {
@@ -202,7 +205,8 @@ func (r *Reconciler) fetch(ctx context.Context, t *transfer, keys []uint64) (cop
 			return copied, errChanged
 		}
 		r.repairs.expect(t, len(keys)+later, r.cfg.Now())
-		batch, began := keys[:min(len(keys), r.repairs.batchSize())], time.Now()
+		batch := keys[:min(len(keys), r.repairs.batchSize())]
+		began := time.Now()
 		left, stored, err := r.fetchBatch(ctx, t, batch)
 		r.repairs.noteBatch(len(batch), time.Since(began))
 		if err != nil {

@@ -69,7 +69,9 @@ func (c *core) healthy(now time.Time) (out []*link) {
 			delete(c.restored, i.ID)
 			c.links[i.ID] = l
 		}
-		l.addr, l.zone, l.seen = i.Addr, i.Zone, now
+		l.addr = i.Addr
+		l.zone = i.Zone
+		l.seen = now
 		out = append(out, l)
 	}
 	if len(out) < len(c.links) {
@@ -90,7 +92,8 @@ func (c *core) follow(placed snapshot, now time.Time) {
 	if newOwners {
 		c.noteAbsences(before.ring, now)
 	}
-	if newShards || (newOwners && before.ring != nil && moved(before.ring, placed.ring)) {
+	keysMoved := newOwners && before.ring != nil && moved(before.ring, placed.ring)
+	if newShards || keysMoved {
 		c.stopWaiting() // these keys will not come back
 	}
 }
@@ -98,10 +101,14 @@ func (c *core) follow(placed snapshot, now time.Time) {
 // moved reports whether keys went from an instance that stays in the ring to others, apart from those that a new instance
 // takes: tokens were moved, an instance became read-only or writable, or zones are now used or ignored.
 func moved(before, now *ring.Ring) bool {
+	usesZonesOtherwise := before.Config().ZoneAwareness != now.Config().ZoneAwareness
 	return slices.ContainsFunc(before.Instances(), func(old ring.Instance) bool {
-		i, ok := now.InstanceByID(old.ID)
-		return ok && (i.ReadOnly != old.ReadOnly || (len(old.Tokens) > 0 && !slices.Equal(i.Tokens, old.Tokens)) ||
-			before.Config().ZoneAwareness != now.Config().ZoneAwareness)
+		i, stays := now.InstanceByID(old.ID)
+		if !stays {
+			return false
+		}
+		hasOtherTokens := len(old.Tokens) > 0 && !slices.Equal(i.Tokens, old.Tokens)
+		return hasOtherTokens || i.ReadOnly != old.ReadOnly || usesZonesOtherwise
 	})
 }
 
@@ -109,7 +116,8 @@ func moved(before, now *ring.Ring) bool {
 func (c *core) beginEpoch(newShards bool, now time.Time) {
 	c.takeCheckpoints()
 	before := c.share
-	c.share, c.changed = newShare(c.id, c.placed), now
+	c.share = newShare(c.id, c.placed)
+	c.changed = now
 	c.epoch++
 	gained := c.share.tokens
 	if !newShards {

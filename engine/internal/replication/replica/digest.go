@@ -93,7 +93,8 @@ func (d *digests) add(placed *snapshot, tenantID string, received time.Time, arr
 		t = &tenantDigest{seed: xxhash.Sum64String(tenantID)}
 		d.tenants[tenantID] = t
 	}
-	c, instances := t.cell(received.UnixNano()/int64(period), now), r.Instances()
+	c := t.cell(received.UnixNano()/int64(period), now)
+	instances := r.Instances()
 	var room [8]uint32
 	for _, a := range arrivals {
 		c.lag = max(c.lag, now-a.At)
@@ -137,7 +138,8 @@ func (d *digests) changedWithin(age time.Duration) bool {
 func (d *digests) storedSince(tenantID string, counted int64) time.Time {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	now, lag := d.clock.now(), int64(0)
+	now := d.clock.now()
+	lag := int64(0)
 	switch {
 	case counted > now: // a time of an earlier process, whose clock was ahead
 		return time.Unix(0, 0)
@@ -166,7 +168,8 @@ func (d *digests) follow(placed *snapshot, now int64) {
 	}
 	d.former = append(d.former, before)
 	if len(d.former) > maxFormer {
-		d.former, d.movesFrom = nil, now
+		d.former = nil
+		d.movesFrom = now
 	}
 }
 
@@ -211,7 +214,9 @@ func (d *digests) reply(
 	defer d.mu.Unlock()
 	now := d.clock.now()
 	d.follow(placed, now)
-	out.Now, out.From, out.Started = now, max(d.from, now-int64(retention)), d.started
+	out.Now = now
+	out.From = max(d.from, now-int64(retention))
+	out.Started = d.started
 	if since > now { // an earlier process gave it, which a caller that ignores Started cannot tell
 		out.From = since + 1
 	}
@@ -229,7 +234,8 @@ func (d *digests) reply(
 		reply := &peerpb.TenantDigest{Tenant: id}
 		for _, c := range t.cells {
 			if c.changed >= since && c.sum(n) != 0 {
-				reply.Period, reply.First = append(reply.Period, c.period), append(reply.First, c.first)
+				reply.Period = append(reply.Period, c.period)
+				reply.First = append(reply.First, c.first)
 				reply.Sum = append(reply.Sum, c.sum(n))
 			}
 		}
@@ -255,9 +261,12 @@ func (d *digests) differences(
 func (d *digests) compare(replica string, theirs *peerpb.TenantDigest, landed int64) (lacks int64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	n, t := d.number(replica), d.tenants[theirs.GetTenant()]
+	n := d.number(replica)
+	t := d.tenants[theirs.GetTenant()]
 	for i, first := range theirs.GetFirst() {
-		if i >= len(theirs.GetPeriod()) || i >= len(theirs.GetSum()) || first > landed || lacks != 0 && lacks <= first {
+		isMalformed := i >= len(theirs.GetPeriod()) || i >= len(theirs.GetSum())
+		lacksEarlier := lacks != 0 && lacks <= first
+		if isMalformed || first > landed || lacksEarlier {
 			continue
 		}
 		if t == nil || t.sum(theirs.GetPeriod()[i], n) != theirs.GetSum()[i] {

@@ -109,7 +109,8 @@ func (c *core) advance(x *exchange, o outcome, now time.Time) {
 		// After a change of the ring every tenant is in the list, at all replicas at once. A query needs only its own,
 		// so it goes first, and the next exchange takes the rest.
 		if len(x.queue) > 0 && o.queryWaits && now.Sub(x.copyBegan) > longCopy {
-			x.errs, x.queue = append(x.errs, errCopying), nil
+			x.errs = append(x.errs, errCopying)
+			x.queue = nil
 		}
 		c.copyNextMissing(x, now)
 	case o.err != nil:
@@ -149,15 +150,18 @@ func (c *core) copyNextMissing(x *exchange, now time.Time) {
 	// move some of an absent instance's share. The backfill that ends the wait begins after this exchange.
 	if x.epoch == c.epoch && !l.debt.takesOld && c.letsWait(l, now) {
 		old := c.owed(l, tenantID).old
-		tokens, l.debt.leftOut = tokenset.Subtract(tokens, old), l.debt.leftOut || len(old) > 0
+		tokens = tokenset.Subtract(tokens, old)
+		l.debt.leftOut = l.debt.leftOut || len(old) > 0
 	}
-	x.step, x.queue = step{kind: stepCopy, tenant: tenantID, tokens: tokens, since: l.missing[tenantID]}, x.queue[1:]
+	x.step = step{kind: stepCopy, tenant: tenantID, tokens: tokens, since: l.missing[tenantID]}
+	x.queue = x.queue[1:]
 }
 
 // end publishes what an exchange has achieved. complete says that nothing is missing.
 func (c *core) end(x *exchange, complete bool) {
 	l := x.link
-	x.step, x.disagreement = step{kind: stepEnd}, l.disagreement
+	x.step = step{kind: stepEnd}
+	x.disagreement = l.disagreement
 	if x.compared {
 		l.compared = mark{own(x.began.Add(-x.flightTime)), x.epoch}
 	}
@@ -165,7 +169,8 @@ func (c *core) end(x *exchange, complete bool) {
 	if complete && !owes {
 		l.caughtUp = l.compared
 	}
-	if complete && x.agreedAt != 0 && (!owes || x.epoch == c.epoch) {
+	owesFromOtherEpoch := owes && x.epoch != c.epoch
+	if complete && x.agreedAt != 0 && !owesFromOtherEpoch {
 		l.agreement = agreement{max(l.agreement.until, l.cursor), owes, x.agreedAt, x.epoch}
 	}
 }
@@ -173,7 +178,9 @@ func (c *core) end(x *exchange, complete bool) {
 // noteComparison notes the tenants of which the other replica has had spans for longer than flightTime that are not
 // here. For a query, which names its tenant, it also learns which blocks of the other replica are covered.
 func (c *core) noteComparison(x *exchange, o outcome, now time.Time) {
-	l, d, theirNow := x.link, o.digest, peerTime(o.digest.GetNow())
+	l := x.link
+	d := o.digest
+	theirNow := peerTime(o.digest.GetNow())
 	x.compared = true
 	if !x.hadDebt { // a backfill that ends during the call may not have copied these blocks
 		c.cover(x.share, x.tenant, d.GetBlocks(), now)
@@ -187,7 +194,8 @@ func (c *core) noteComparison(x *exchange, o outcome, now time.Time) {
 		l.cursor = theirNow
 		return
 	}
-	landed, next := theirNow.add(-x.flightTime), theirNow
+	landed := theirNow.add(-x.flightTime)
+	next := theirNow
 	for _, t := range d.GetTenants() {
 		lacks := l.cursor // if the digests do not reach back that far, any span since then may be missing
 		if l.cursor >= peerTime(d.GetFrom()) {
@@ -211,7 +219,9 @@ func (c *core) noteComparison(x *exchange, o outcome, now time.Time) {
 
 // notePlacement notes how the other replica places spans.
 func (c *core) notePlacement(x *exchange, d *peerpb.DigestResponse) {
-	l, ours, theirs := x.link, x.share.placed.spread(), spreadOf(d.GetPlacement())
+	l := x.link
+	ours := x.share.placed.spread()
+	theirs := spreadOf(d.GetPlacement())
 	switch {
 	case ours.differs(theirs):
 		l.disagreement = fmt.Errorf("%w: %s", errOwners, ours.contrast(c.id, theirs, l.id))
@@ -241,7 +251,8 @@ func (c *core) describe(req *peerpb.DigestRequest, d *peerpb.DigestResponse, now
 
 // noteProcess notes what a response says about the peer's process and disk.
 func (c *core) noteProcess(x *exchange, d *peerpb.DigestResponse, now time.Time) {
-	l, before := x.link, x.link.process
+	l := x.link
+	before := x.link.process
 	p := peerProcess{started: peerTime(d.GetStarted()), disk: d.GetDisk()}
 	p.ahead = time.Duration(d.GetNow() - now.UnixNano())
 	l.process = p

@@ -14,7 +14,8 @@ func Limits(l tenant.Limits, replicas, copies int) recent.Limits {
 // the limit for all, whichever is less. Traces spread evenly over the replicas of a tenant's shard. While no replica is known,
 // the limit for all cannot be divided.
 func liveTraces(l tenant.Limits, replicas, copies int) int {
-	own, all := l.Ingestion.MaxTracesPerUser, l.Ingestion.MaxGlobalTracesPerUser
+	own := l.Ingestion.MaxTracesPerUser
+	all := l.Ingestion.MaxGlobalTracesPerUser
 	if all == 0 || replicas == 0 {
 		return own
 	}

@@ -109,7 +109,8 @@ func (l *link) hasDebt() bool { return l.debt.paid < l.debt.changes }
 // if keeps says that the ring shows all tokens that the tenant has gained.
 func (l *link) ownersChanged(gained []ring.TokenRange, keeps func(tenantID string) bool) {
 	d := &l.debt
-	d.gained, d.postponed = tokenset.Union(d.gained, gained), false
+	d.gained = tokenset.Union(d.gained, gained)
+	d.postponed = false
 	d.changes++
 	for tenantID, tokens := range d.done {
 		if keeps(tenantID) {
@@ -125,7 +126,8 @@ func (l *link) ownersChanged(gained []ring.TokenRange, keeps func(tenantID strin
 
 // clockWentBack begins anew with a peer that dates new spans before the cursor.
 func (l *link) clockWentBack(owned []ring.TokenRange) {
-	l.cursor, l.debt.from = 0, nil
+	l.cursor = 0
+	l.debt.from = nil
 	l.ownersChanged(owned, func(string) bool { return false })
 	for id := range l.missing {
 		l.missing[id] = 0
@@ -143,6 +145,10 @@ func (l *link) copiedTokens(tenantID string, tokens []ring.TokenRange) {
 // paidDebt notes that the peer has no earlier span of a gained token that is not here.
 func (l *link) paidDebt() {
 	d := &l.debt
-	d.paid, d.gained, d.done, d.postponed, d.leftOut = d.changes, nil, nil, false, false
+	d.paid = d.changes
+	d.gained = nil
+	d.done = nil
+	d.postponed = false
+	d.leftOut = false
 	l.agreement.exceptDebt = false
 }

@@ -44,7 +44,8 @@ func (p *Placement) Shard(base *ring.Ring, tenantID string, size int) *ring.Ring
 	default:
 		s.ring = base.ShuffleShard(tenantID, size)
 	}
-	s.size, s.base = size, base
+	s.size = size
+	s.base = base
 	p.shards[tenantID] = s
 	return s.ring
 }

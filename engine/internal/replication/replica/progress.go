@@ -52,7 +52,8 @@ type coveredBlocks struct {
 // progress returns what the next process may rely on.
 func (c *core) progress() progress {
 	c.takeCheckpoints()
-	p, shares := progress{ID: c.id, Uploads: c.uploads.sorted()}, map[*share]int{}
+	p := progress{ID: c.id, Uploads: c.uploads.sorted()}
+	shares := map[*share]int{}
 	for _, id := range slices.Sorted(maps.Keys(c.links)) {
 		l := c.links[id]
 		from := l.debt.from
@@ -62,7 +63,8 @@ func (c *core) progress() progress {
 		}
 		n, known := shares[from.share]
 		if !known {
-			n, shares[from.share] = len(p.Shares), len(p.Shares)
+			n = len(p.Shares)
+			shares[from.share] = len(p.Shares)
 			s := from.share
 			p.Shares = append(p.Shares, sharedCursors{
 				Owners: s.owners, Shards: s.shards, Factor: s.spread.factor, ZoneAware: s.spread.zoneAware,
@@ -81,7 +83,8 @@ func (c *core) progress() progress {
 		g := group{key.tenant, c.covered[key].scope}
 		n, known := groups[g]
 		if !known {
-			n, groups[g] = len(p.Covered), len(p.Covered)
+			n = len(p.Covered)
+			groups[g] = len(p.Covered)
 			p.Covered = append(p.Covered, coveredBlocks{Tenant: g.tenant, Tokens: pairsOf(g.scope.tokens)})
 		}
 		p.Covered[n].Blocks = append(p.Covered[n].Blocks, key.id)
@@ -100,7 +103,8 @@ func (c *core) restore(p *progress, now time.Time) {
 			self: c.id, owners: s.Owners, shards: s.Shards, spread: spread{s.Factor, s.ZoneAware}, tokens: rangesOf(s.Tokens),
 		}
 		for _, peer := range s.Peers {
-			c.restored[peer.ID], c.absent[peer.ID] = &checkpoint{former, peer.Cursor, peer.Started}, absence{peer.Zone, now}
+			c.restored[peer.ID] = &checkpoint{former, peer.Cursor, peer.Started}
+			c.absent[peer.ID] = absence{peer.Zone, now}
 		}
 	}
 	for _, u := range p.Uploads {

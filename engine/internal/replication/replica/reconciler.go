@@ -122,7 +122,8 @@ type Reconciler struct {
 func newReconciler(cfg Config, store Store, peers Peers, log *slog.Logger, reg prometheus.Registerer) *Reconciler {
 	r := &Reconciler{cfg: cfg, store: store, peers: peers, log: log, conns: map[string]*conn{}}
 	r.digests, r.core = newDigests(cfg.ID, cfg.Now), newCore(&cfg)
-	r.m, r.bulk = newMetrics(reg, r.peersAhead, r.Recovery), make(chan struct{}, 1)
+	r.m = newMetrics(reg, r.peersAhead, r.Recovery)
+	r.bulk = make(chan struct{}, 1)
 	r.coordinator.lanes = map[string]*lane{}
 	r.life, r.end = context.WithCancel(context.Background())
 	r.loadProgress()
@@ -251,7 +252,8 @@ func (r *Reconciler) backfill(ctx context.Context, to *conn, g goal, patience ti
 		r.core.endBackfill(b)
 	}()
 	x, err := r.exchange(ctx, to, g)
-	if x == nil || (err != nil && (g.forQuery || to.failed.Load())) {
+	givesUp := err != nil && (g.forQuery || to.failed.Load())
+	if x == nil || givesUp {
 		return x, err
 	}
 	if patience > 0 {

@@ -47,8 +47,5 @@ func (r *Reconciler) admit(ctx context.Context, by *query.Placement) error {
 	if by != nil {
 		s = ringapi.Spread{Copies: by.Copies, ZoneAware: by.ZoneAware}
 	}
-	if s.Copies == 0 && by != nil && by.Factor > 0 { // a distributor of the previous release
-		s.Copies = by.Factor/2 + 1
-	}
 	return r.record.Admit(ctx, s)
 }

@@ -1,7 +1,6 @@
 package replica
 
 import (
-	"cmp"
 	"context"
 	"math"
 	"time"
@@ -60,7 +59,9 @@ func (c *core) completeUntil(now time.Time) time.Time {
 func (r *Reconciler) AllAreComplete(ctx context.Context, since time.Time) bool {
 	began := r.lock()
 	c := r.core
-	ours, conns, disks := c.share, r.connect(began), map[string]uint64{}
+	ours := c.share
+	conns := r.connect(began)
+	disks := map[string]uint64{}
 	for i := range c.others {
 		disks[i.ID] = ringapi.MarkOf(i)
 	}
@@ -74,13 +75,18 @@ func (r *Reconciler) AllAreComplete(ctx context.Context, since time.Time) bool {
 		calls.Go(func() error {
 			req := &peerpb.DigestRequest{Role: r.cfg.Role, Replica: r.cfg.ID, WantsCompleteAge: true}
 			d, err := call(ctx, to, digestTimeout, r.peers.Digest, req)
-			age, disk := time.Duration(d.GetCompleteAge()), disks[to.link.id]
-			agrees := d.GetOwners() == ours.owners && d.GetShards() == ours.shards && cmp.Or(d.GetDisk(), disk) == disk &&
+			if err != nil {
+				return err
+			}
+			placesAlike := d.GetOwners() == ours.owners && d.GetShards() == ours.shards &&
 				!ours.placed.spread().differs(spreadOf(d.GetPlacement()))
-			if err == nil && (!agrees || age <= 0 || !began.Add(-age).After(since)) {
+			isOnKnownDisk := d.GetDisk() == 0 || d.GetDisk() == disks[to.link.id] // 0 until it has a record
+			age := time.Duration(d.GetCompleteAge())
+			hasCopiedSince := age > 0 && began.Add(-age).After(since)
+			if !placesAlike || !isOnKnownDisk || !hasCopiedSince {
 				return errCopying
 			}
-			return err
+			return nil
 		})
 	}
 	return calls.Wait() == nil
@@ -92,7 +98,9 @@ func (r *Reconciler) Uncopied() (ids []string) {
 	defer r.mu.Unlock()
 	c := r.core
 	for i := range c.others {
-		if l := c.links[i.ID]; l == nil || l.caughtUp.epoch != c.epoch || l.hasDebt() || l.disagreement != nil {
+		l := c.links[i.ID]
+		hasCaughtUp := l != nil && l.caughtUp.epoch == c.epoch
+		if !hasCaughtUp || l.hasDebt() || l.disagreement != nil {
 			ids = append(ids, i.ID)
 		}
 	}

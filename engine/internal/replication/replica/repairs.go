@@ -52,7 +52,9 @@ func (p *repairs) expect(t *transfer, spans int, now time.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if len(p.expected) == 0 {
-		p.expected, p.began, p.done = map[*transfer]int{}, now, 0
+		p.expected = map[*transfer]int{}
+		p.began = now
+		p.done = 0
 	}
 	p.expected[t] = spans
 	if spans > fewSpans {
@@ -100,7 +102,8 @@ func (p *repairs) left(offers int, now time.Time) (spans int, takes time.Duratio
 	defer p.mu.Unlock()
 	sum := 0
 	for _, n := range p.expected {
-		sum, spans = sum+n, max(spans, n)
+		sum = sum + n
+		spans = max(spans, n)
 	}
 	spans = max(spans, sum/max(offers, 1))
 	if p.done > 0 {
@@ -125,11 +128,13 @@ func (r *Reconciler) Recovery() (out Recovery) {
 	c := r.core
 	cfg := c.placed.ring.Config()
 	if spans, takes := r.repairs.left(cfg.ReplicationFactor-1, now); spans > fewSpans {
-		out.Spans, out.Takes = spans, takes
+		out.Spans = spans
+		out.Takes = takes
 	}
 	postponed := func(to *conn) bool { return to.link.debt.postponed }
 	if c.awaitsReturn(now) && slices.ContainsFunc(r.connect(now), postponed) {
-		out.Awaits, out.CopiesIn = slices.Sorted(maps.Keys(c.absent)), cfg.HeartbeatTimeout
+		out.Awaits = slices.Sorted(maps.Keys(c.absent))
+		out.CopiesIn = cfg.HeartbeatTimeout
 		for _, a := range c.absent {
 			out.CopiesIn = min(out.CopiesIn, a.heard.Add(cfg.HeartbeatTimeout).Sub(now))
 		}

@@ -128,14 +128,17 @@ func (r *Replica) Query(ctx context.Context, q *query.Request) (*query.Response,
 	var own []block.ID
 	for _, id := range q.OwnBlocks {
 		if b := r.OwnBlock(q.Tenant, id); b != nil {
-			held, own = append(held, b), append(own, id)
+			held = append(held, b)
+			own = append(own, id)
 		}
 	}
 	response, err := evaluate(ctx, q, held, recentBlocks, r.blocks, r.cfg.Threads)
 	if err != nil {
 		return response, err
 	}
-	response.Holds, response.OwnBlocks, response.Heard = holds, own, heard
+	response.Holds = holds
+	response.OwnBlocks = own
+	response.Heard = heard
 	response.Late = executor.LateInRecentData(ctx, q, held)
 	if r.cfg.Follower != nil {
 		response.MaxListAge = r.cfg.Follower.MaxListAge()
@@ -152,8 +155,12 @@ func (r *Replica) Query(ctx context.Context, q *query.Request) (*query.Response,
 // givesNoResult reports whether a request is not worth evaluating while spans may be missing. A querier that knows
 // another ring will ask again, unless it has run out of time.
 func givesNoResult(q *query.Request, missing error) bool {
+	if missing == nil {
+		return false
+	}
 	why, isGap := errors.AsType[gap.Gap](missing)
-	return missing != nil && (q.Confirm || (q.MayDecline && isGap && why.Code == gap.OtherView))
+	willAskAgain := q.MayDecline && isGap && why.Code == gap.OtherView
+	return q.Confirm || willAskAgain
 }
 
 // refuse records in a response why this replica does not confirm.

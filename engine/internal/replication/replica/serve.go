@@ -15,8 +15,10 @@ import (
 
 // Digest implements peer.Replica.
 func (r *Reconciler) Digest(_ context.Context, req *peerpb.DigestRequest) (*peerpb.DigestResponse, error) {
-	reply, now := new(peerpb.DigestResponse), r.lock()
-	since, placed := r.core.describe(req, reply, now), r.core.placed
+	reply := new(peerpb.DigestResponse)
+	now := r.lock()
+	since := r.core.describe(req, reply, now)
+	placed := r.core.placed
 	r.mu.Unlock()
 	reply.Complete, reply.Disk = r.store.CompleteSince().UnixNano(), r.disk.Load()
 	r.digests.reply(&placed, req.GetReplica(), since, reply, r.store.Tenants)

@@ -44,7 +44,8 @@ func (s *share) scopeOf(tenantID string) *scope {
 
 // formerOf is of for a share of an earlier epoch or process. It returns nil if the tokens are not known.
 func (s *share) formerOf(tenantID string, present *share) []ring.TokenRange {
-	if s.placed.ring == nil && s.owners == present.owners && s.shards == present.shards && s.spread == present.spread {
+	placesAlike := s.owners == present.owners && s.shards == present.shards && s.spread == present.spread
+	if s.placed.ring == nil && placesAlike {
 		s.placed = present.placed
 	}
 	switch {

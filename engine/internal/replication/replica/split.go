@@ -21,7 +21,8 @@ import (
 // that it holds whatever their tokens, so own replaces the recent blocks only if all held spans have these tokens.
 func evaluate(ctx context.Context, q *query.Request, held []columnar.Source, own []string, blocks executor.Blocks,
 	threads int) (*query.Response, error) {
-	split, withOwn := q.Split, *q
+	split := q.Split
+	withOwn := *q
 	withOwn.RecentBlocks = own
 	if split == nil {
 		if _, tokens := q.Tokens(); dedup.HasAllTokens(tokens) {
@@ -31,7 +32,8 @@ func evaluate(ctx context.Context, q *query.Request, held []columnar.Source, own
 	}
 	share := dedup.HasToken(split.Share)
 	owned := func(id trace.ID) bool { return share(trace.Token(q.Tenant, id)) }
-	response, report := q.EmptyResponse(), &query.SplitReport{}
+	response := q.EmptyResponse()
+	report := &query.SplitReport{}
 	var gaps []gap.Gap
 	var err error
 	switch split.Step {
@@ -99,7 +101,8 @@ func heldParts(ctx context.Context, held []columnar.Source, of []trace.ID) ([]qu
 		if err != nil {
 			return nil, nil, err
 		}
-		parts, gaps = append(parts, query.TracePart{ID: id, OTLP: otlp}), append(gaps, unreadable...)
+		parts = append(parts, query.TracePart{ID: id, OTLP: otlp})
+		gaps = append(gaps, unreadable...)
 	}
 	return parts, gaps, nil
 }

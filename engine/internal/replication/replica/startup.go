@@ -36,7 +36,8 @@ func (r *Reconciler) CaughtUp() error {
 }
 
 func (r *Reconciler) checkStart(now time.Time) error {
-	c, s := r.core, &r.start
+	c := r.core
+	s := &r.start
 	if s.caughtUp {
 		return nil
 	}
@@ -44,7 +45,8 @@ func (r *Reconciler) checkStart(now time.Time) error {
 		return errNotJoined
 	}
 	if s.joined.IsZero() {
-		s.joined, s.epoch = now, c.epoch
+		s.joined = now
+		s.epoch = c.epoch
 	}
 	var behind []string
 	for _, to := range r.connect(now) {

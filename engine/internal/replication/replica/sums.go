@@ -51,7 +51,8 @@ func (r *Reconciler) Sums(ctx context.Context, req *peerpb.SumsRequest) (*peerpb
 // sums returns a response, and a channel if the response lacks moves until that channel is closed.
 func (r *Reconciler) sums(ctx context.Context, req *peerpb.SumsRequest) (_ *peerpb.SumsResponse, scan <-chan struct{}) {
 	r.lock()
-	out, placed := r.core.introduce(), r.core.placed
+	out := r.core.introduce()
+	placed := r.core.placed
 	r.mu.Unlock()
 	out.Member.Started, out.Member.Complete = r.digests.started, r.store.CompleteSince().UnixNano()
 	out.Member.Disk = r.disk.Load()
@@ -86,7 +87,8 @@ func (c *core) introduce() *peerpb.SumsResponse {
 func (r *Reconciler) newOwners(ctx context.Context, placed *snapshot, former []snapshot) (map[string]bool, error) {
 	found := map[string]bool{}
 	for _, tenantID := range r.store.Tenants() {
-		current, earlier := placed.of(tenantID), make([]*ring.Ring, len(former))
+		current := placed.of(tenantID)
+		earlier := make([]*ring.Ring, len(former))
 		for n := range former {
 			earlier[n] = former[n].uncached(tenantID)
 		}
@@ -146,7 +148,9 @@ func (d *digests) sum(
 	out.Now = d.clock.now()
 	d.follow(placed, out.GetNow())
 	if d.scan == nil && len(d.former) > 0 {
-		former, d.former, d.scan = d.former, nil, make(chan struct{})
+		former = d.former
+		d.former = nil
+		d.scan = make(chan struct{})
 	}
 	var tenants []*tenantDigest
 	if req.GetTenant() == "" {
@@ -165,7 +169,8 @@ func (d *digests) sum(
 // balances combines the fingerprints of each period. A tenant's cell is left out if it is old and has not changed,
 // even if another cell of its period is reported. That can only make the period seem to differ.
 func (d *digests) balances(tenants []*tenantDigest, since int64) (out []*peerpb.PeriodSum) {
-	oldest, byPeriod := (since-int64(balanceMargin))/int64(period), map[int64]*peerpb.PeriodSum{}
+	oldest := (since - int64(balanceMargin)) / int64(period)
+	byPeriod := map[int64]*peerpb.PeriodSum{}
 	for _, t := range tenants {
 		for _, c := range t.cells {
 			if c.period < oldest && c.changed < since {
@@ -174,7 +179,8 @@ func (d *digests) balances(tenants []*tenantDigest, since int64) (out []*peerpb.
 			p := byPeriod[c.period]
 			if p == nil {
 				p = &peerpb.PeriodSum{Period: c.period}
-				byPeriod[c.period], out = p, append(out, p)
+				byPeriod[c.period] = p
+				out = append(out, p)
 			}
 			for _, s := range c.sums {
 				p.Balance ^= d.fingerprint(t, c, s)
@@ -199,7 +205,8 @@ func (d *digests) pairs(tenants []*tenantDigest, periods []int64) (out []*peerpb
 				p := byReplica[s.replica]
 				if p == nil {
 					p = &peerpb.PairSum{Replica: d.replicas[s.replica].id}
-					byReplica[s.replica], out = p, append(out, p)
+					byReplica[s.replica] = p
+					out = append(out, p)
 				}
 				p.Sum ^= d.fingerprint(t, c, s)
 				p.Changed = max(p.GetChanged(), c.changed)

@@ -137,7 +137,8 @@ func (s *survey) pause(now time.Time) time.Duration {
 // finish prepares the responses. The survey does not change afterwards.
 func (s *survey) finish() {
 	c := &peerpb.SurveyResponse{Differences: map[string]int64{}, Blocks: map[string]*peerpb.BlockList{}}
-	s.common, s.differences = c, map[string]map[string]int64{}
+	s.common = c
+	s.differences = map[string]map[string]int64{}
 	note := func(p pair, at int64) {
 		if s.differences[p.lacks] == nil {
 			s.differences[p.lacks] = map[string]int64{}
@@ -160,7 +161,8 @@ func (s *survey) finish() {
 			c.Blocks[id] = &peerpb.BlockList{Ids: m.GetBlocks()}
 		}
 	}
-	s.members, s.differing = nil, nil
+	s.members = nil
+	s.differing = nil
 }
 
 // response returns the result for one replica.
