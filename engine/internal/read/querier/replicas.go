@@ -15,94 +15,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/node/peer"
 	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/engine/internal/support/gap"
-	"github.com/ringctl/ringctl/internal/support/backoff"
-	"github.com/ringctl/ringctl/internal/support/clock"
 )
-
-// maxChangeWait bounds the time in which a query waits for a change of the rings to reach this process and the
-// replicas. A routine restart then delays a few queries instead of refusing them.
-const maxChangeWait = 5 * time.Second
-
-// copyWait bounds the time in which a query waits for replicas that are copying spans, if no other has them all. That
-// happens when all owners of some tokens are new.
-const copyWait = 30 * time.Second
-
-// mayAwaitCopies reports whether a query has time left to wait for excluded replicas that are copying spans. It keeps
-// as much time as it has used, so that it can still return a partial result.
-func mayAwaitCopies(ctx context.Context, excluded Excluded, waited time.Duration) bool {
-	if deadline, ok := ctx.Deadline(); waited >= copyWait || (ok && time.Until(deadline) < waited) {
-		return false
-	}
-	return slices.ContainsFunc(slices.Collect(maps.Values(excluded)), func(x Exclusion) bool {
-		why, ok := errors.AsType[gap.Gap](x.Err)
-		return ok && why.Code == gap.Copying
-	})
-}
-
-// changePauses separate the attempts within maxChangeWait.
-var changePauses = backoff.Policy{First: 100 * time.Millisecond, Max: 800 * time.Millisecond}
-
-// queryReplicas queries the replicas of a plan and adds their responses to g. It returns the plan of the responses, or
-// nil if the first round has sufficed.
-//
-// Only two things lead to another round. A replica fails or refuses its tokens, and their other owners take them at
-// once. Or no plan can succeed while the ring changes, and the request waits for that change.
-func (q *Querier) queryReplicas(ctx context.Context, plan Plan, g *merger) (last *Plan) {
-	excluded, pauses, began := Excluded{}, 0, time.Now()
-	watches, doubt := true, plan.doubt
-	changeWait := min(maxChangeWait, cmp.Or(q.cfg.MaxWait, maxChangeWait))
-	for ; ; last = &plan {
-		mayAbandon := time.Since(began) < changeWait/2
-		r := q.round(ctx, plan, excluded, watches, g.q, mayAbandon)
-		q.declines.note(g.q.Tenant, r.excluded, time.Now())
-		gaps := slices.Concat(plan.Missing, r.verdict.gaps())
-		if len(gaps) == 0 && doubt != nil {
-			gaps = []gap.Gap{gap.FromError(gap.Unlisted, "", doubt)}
-		}
-		goesOn, waited := r.refused == nil && ctx.Err() == nil, time.Since(began)
-		awaitsView := r.otherView && (mayAbandon || (waited < changeWait && !r.endedByDecline))
-		if goesOn && !awaitsView && g.q.CountOnce() && r.updateExclusions(excluded, len(gaps) > 0) {
-			plan, watches = q.plan(g.q, excluded), r.watches
-			continue
-		}
-		awaitsReplicas := (waited < changeWait && plan.Settling && len(gaps) > 0) ||
-			(waited < cmp.Or(q.cfg.MaxWait, copyWait) && onlyUnconfirmed(gaps) && mayAwaitCopies(ctx, excluded, waited))
-		if !goesOn || (!awaitsView && !awaitsReplicas) {
-			r.finish(g, gaps, excluded)
-			return last
-		}
-		if !awaitsView {
-			excluded = Excluded{}
-		}
-		// Each round evaluates the query again, which takes time from the copying. The next one notices the end of ctx.
-		_ = clock.Sleep(ctx, max(changePauses.Delay(pauses), waited/6))
-		pauses++
-		plan = q.askAndPlan(ctx, g.q, excluded)
-		doubt = plan.doubt
-	}
-}
-
-// updateExclusions applies what a round of a count has shown, and reports whether another plan may do better. If the
-// result has gaps without the suspects, the count waits for them after all.
-func (r *round) updateExclusions(excluded Excluded, hasGaps bool) bool {
-	if r.endedByDecline || !r.watches || !hasGaps || !hasCause(excluded, errSuspect) {
-		return excluded.add(r.excluded) || r.endedByDecline
-	}
-	r.watches = false
-	maps.DeleteFunc(excluded, func(_ ReplicaKey, x Exclusion) bool { return errors.Is(x.Err, errSuspect) })
-	return true
-}
-
-// hasCause reports whether a replica was excluded with an error.
-func hasCause(excluded Excluded, cause error) bool {
-	isCause := func(x Exclusion) bool { return errors.Is(x.Err, cause) }
-	return slices.ContainsFunc(slices.Collect(maps.Values(excluded)), isCause)
-}
-
-// onlyUnconfirmed reports whether there are gaps, and each would close if replicas that respond had all spans.
-func onlyUnconfirmed(gaps []gap.Gap) bool {
-	return len(gaps) > 0 && !slices.ContainsFunc(gaps, func(g gap.Gap) bool { return g.Code != gap.Unconfirmed })
-}
 
 // finish adds the results of the last round to g.
 func (r *round) finish(g *merger, gaps []gap.Gap, excluded Excluded) {
@@ -187,42 +100,11 @@ func (r *round) queryAll(ctx context.Context, replicas []Replica, selected func(
 		if r.watches {
 			call = c.watch(call, i)
 		}
-		go func(ctx context.Context) {
+		go func() {
 			defer func() { c.ended <- i }()
 			defer stop(nil)
-			response, err := r.querier.queryReplica(ctx, to, r.q)
-			cause := context.Cause(ctx)
-			overdue := err != nil && (errors.Is(cause, errOverdue) || errors.Is(cause, errSuspect))
-			if err == nil || overdue { // other failures say nothing about its speed
-				timings[i] = timing{to.key(), time.Since(began), err == nil && response.Holds, overdue}
-			}
-			if isRefusal(err) {
-				cancel(err) // the results of the others would be dropped
-			}
-			if err != nil && errors.Is(cause, errDeclinedElsewhere) {
-				return
-			}
-			if err != nil {
-				r.exclude(to, Exclusion{Err: cmp.Or(context.Cause(ctx), err), Failed: true})
-				return
-			}
-			why, unconfirmed := response.Unconfirmed()
-			if x := (Exclusion{Err: why}); unconfirmed {
-				if to.MayDecline && len(response.Declined) > 0 {
-					x.declined = newDecline(to.View, response.Declined)
-				}
-				r.exclude(to, x)
-				if x.declined != nil {
-					r.endAfterDecline(cancel)
-				}
-			}
-			if unconfirmed && why.Code == gap.OtherView && r.mayAbandon {
-				cancel(why)
-			}
-			if !unconfirmed || !to.Confirm { // otherwise it has no result
-				responses[i] = response
-			}
-		}(call)
+			responses[i], timings[i] = r.call(call, to, began, cancel)
+		}()
 	}
 	for i := range replicas {
 		if selected(i) {
@@ -233,6 +115,54 @@ func (r *round) queryAll(ctx context.Context, replicas []Replica, selected func(
 	r.endedByDecline = r.endedByDecline || errors.Is(context.Cause(ctx), errDeclinedElsewhere)
 	r.querier.laggards.note(slices.DeleteFunc(timings, func(t timing) bool { return t == timing{} }), time.Now())
 	return responses
+}
+
+// call queries one replica, and excludes it if it fails or cannot confirm. The response is nil if it has no result. It
+// ends the other calls with cancelAll if their results would be dropped.
+func (r *round) call(
+	ctx context.Context, to Replica, began time.Time, cancelAll context.CancelCauseFunc,
+) (*query.Response, timing) {
+	response, err := r.querier.queryReplica(ctx, to, r.q)
+	if err != nil {
+		return nil, r.noteFailure(ctx, to, err, began, cancelAll)
+	}
+	took := timing{replica: to.key(), took: time.Since(began), worked: response.Holds}
+	why, isUnconfirmed := response.Unconfirmed()
+	if !isUnconfirmed {
+		return response, took
+	}
+	x := Exclusion{Err: why}
+	if to.MayDecline && len(response.Declined) > 0 {
+		x.declined = newDecline(to.View, response.Declined)
+	}
+	r.exclude(to, x)
+	if x.declined != nil {
+		r.endAfterDecline(cancelAll)
+	}
+	if why.Code == gap.OtherView && r.mayAbandon {
+		cancelAll(why)
+	}
+	if to.Confirm {
+		return nil, took
+	}
+	return response, took
+}
+
+// noteFailure excludes a replica whose call has failed. Only a call that was given up says something about its speed.
+func (r *round) noteFailure(
+	ctx context.Context, to Replica, err error, began time.Time, cancelAll context.CancelCauseFunc,
+) (took timing) {
+	cause := context.Cause(ctx)
+	if errors.Is(cause, errOverdue) || errors.Is(cause, errSuspect) {
+		took = timing{replica: to.key(), took: time.Since(began), overdue: true}
+	}
+	if isRefusal(err) {
+		cancelAll(err)
+	}
+	if !errors.Is(cause, errDeclinedElsewhere) {
+		r.exclude(to, Exclusion{Err: cmp.Or(context.Cause(ctx), err), Failed: true})
+	}
+	return took
 }
 
 func (r *round) exclude(replica Replica, x Exclusion) {
