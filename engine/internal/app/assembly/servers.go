@@ -14,7 +14,6 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/app/flush"
 	"github.com/ringctl/ringctl/engine/internal/app/server"
 	"github.com/ringctl/ringctl/engine/internal/app/status"
-	"github.com/ringctl/ringctl/engine/internal/app/workers"
 	"github.com/ringctl/ringctl/engine/internal/node/peer"
 	"github.com/ringctl/ringctl/engine/internal/node/peer/peerpb"
 	"github.com/ringctl/ringctl/internal/support/httpserve"
@@ -65,9 +64,6 @@ func (e *Engine) openServers() error {
 	api := httpserve.CheckHosts(e.ports.HTTP.Addr(), server.HostsSetting, e.cfg.Server.Hosts(),
 		signs.AtQueryPort(e.api().Handler()), announced, e.cfg.Server.HTTPAddress, e.cfg.APIHost())
 	e.serveHTTP("http server", e.ports.HTTP, api)
-	if e.worker != nil {
-		workers.ServeMerges(e.worker, nodes.Server, e.life)
-	}
 	if e.receiver != nil {
 		e.life.Add("receiver", e.receive)
 	}

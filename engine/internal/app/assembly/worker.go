@@ -41,14 +41,13 @@ func (e *Engine) openWorker() error {
 	dir, _ := filepath.Abs(scratch) // without it, the instance alone names the claim
 	claims := retention.NewWorkers(s.Bucket, e.claimant(), e.cfg.Instance.ID, dir)
 	kept := limits.NewRetentions(e.limits, s.Bucket, claims, log)
-	team := workers.Team{Instance: instance, Peers: e.peers}
 	e.worker, err = backendworker.New(backendworker.Config{
-		Dir: scratch, Every: c.Every, Poll: poll, Merges: e.cfg.Worker.Merges, Team: team,
+		Dir: scratch, Every: c.Every, Poll: poll, Merges: config.Merges(e.cfg, runtime.GOMAXPROCS(0)),
 		Compaction: limits.CompactionRules(e.cfg), Tenant: kept.Compaction,
 		Reads: s.Reads, Announced: s.Reads != nil, Marks: s.Marks, Open: s.Catalog.OpenSource,
 		OwnDirs: e.replicas.OwnDirs, BucketDisk: s.BlocksDisk, ScratchDisk: s.WALDisk,
 		Changed: func(ctx context.Context) { _ = s.Catalog.Refresh(ctx) }, // its next poll reports an error
-	}, s.Bucket, team, log, e.life.Metrics)
+	}, s.Bucket, workers.Share{Instance: instance}, log, e.life.Metrics)
 	if err != nil {
 		return err
 	}

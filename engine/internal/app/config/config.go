@@ -298,7 +298,8 @@ type WorkerConfig struct {
 		RemoveCopiesAfter time.Duration `yaml:"remove_copies_after"`
 	} `yaml:"compaction"`
 	// Merges is the number of large merges that run at once, also for one hour of one tenant. Each takes a core,
-	// about a tenth of the memory limit, and temporary disk space of its own. At most 4; 0 means 1.
+	// about a tenth of the memory limit, and temporary disk space of its own. At most 4. With 0, a process that is only
+	// a backend worker uses all cores but one, and any other process a quarter of its cores.
 	Merges int `yaml:"concurrent_merges"`
 	// MaxBackupAge is the age of the last complete backup above which tempod warns, once a backup has run. 0: never.
 	MaxBackupAge time.Duration `yaml:"max_backup_age"`
@@ -313,6 +314,18 @@ type WorkerConfig struct {
 
 // maxMerges keeps concurrent merges, of which each takes about a tenth of the memory limit, within half of that limit.
 const maxMerges = 4
+
+// Merges returns the number of large merges that a process with some cores runs at once.
+func Merges(c *Config, cores int) int {
+	if c.Worker.Merges > 0 {
+		return c.Worker.Merges
+	}
+	spare := cores / 4
+	if c.Target == TargetWorker {
+		spare = cores - 1
+	}
+	return min(max(spare, 1), maxMerges)
+}
 
 const defaultSettle = time.Minute
 

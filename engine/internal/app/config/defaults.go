@@ -70,7 +70,6 @@ func Default(target, dataDir string) Config {
 	c.Frontend.SlowQuery = 5 * time.Second
 	c.Worker.Ring = defaultRing(2)
 	c.Worker.MaxBackupAge = 36 * time.Hour
-	c.Worker.Merges = 1
 	c.Worker.Compaction.Every = 10 * time.Second
 	c.Worker.Compaction.Settle = defaultSettle
 	c.Worker.Compaction.BlockRetention = defaultRetention

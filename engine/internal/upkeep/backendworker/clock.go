@@ -23,7 +23,7 @@ type clockCheck struct {
 func (c clockCheck) passedIn(cycle time.Time) bool { return c.err == nil && c.cycle.Equal(cycle) }
 
 // lastCheck returns the last comparison. It waits for one in progress.
-func (w *Worker) lastCheck() clockCheck {
+func (w *maintenanceWorker) lastCheck() clockCheck {
 	w.clockMu.Lock()
 	defer w.clockMu.Unlock()
 	return w.clock
@@ -32,15 +32,15 @@ func (w *Worker) lastCheck() clockCheck {
 // checkClock compares the start of a cycle with the time that the bucket has given to an object of that cycle. A worker
 // whose clock is ahead would delete blocks before their retention ends, so it deletes nothing after a failed
 // comparison. Every jump of the clock makes the indexes due, so a comparison comes before the next removal.
-func (w *Worker) checkClock(ctx context.Context, t *ownedTenant, began time.Time, object string) {
+func (w *maintenanceWorker) checkClock(ctx context.Context, t *ownedTenant, began time.Time, object string) {
 	w.compareClock(t, began, func() (time.Time, error) {
 		written, err := w.b.Stat(ctx, object)
 		return written.Modified, err
 	})
 }
 
-// compareClock is [Worker.checkClock] with any source of the bucket's time.
-func (w *Worker) compareClock(t *ownedTenant, began time.Time, bucketTime func() (time.Time, error)) {
+// compareClock is [maintenanceWorker.checkClock] with any source of the bucket's time.
+func (w *maintenanceWorker) compareClock(t *ownedTenant, began time.Time, bucketTime func() (time.Time, error)) {
 	w.clockMu.Lock()
 	defer w.clockMu.Unlock()
 	if w.clock.passedIn(began) {
@@ -64,7 +64,7 @@ func (w *Worker) compareClock(t *ownedTenant, began time.Time, bucketTime func()
 // expired returns the blocks that leave the index because of their age. A clock that is ahead would hide blocks from
 // all queries without a notice. So a clock that is new or has jumped is checked first, with an index that lacks only
 // the blocks which had left it before.
-func (w *Worker) expired(
+func (w *maintenanceWorker) expired(
 	ctx context.Context, t *ownedTenant, now time.Time, h *catalog.TenantBlocks, rules compactor.Config,
 ) ([]*block.Meta, error) {
 	over := compactor.Expired(now, h.Metas(), rules)

@@ -18,7 +18,7 @@ const (
 
 // list lists the blocks of all tenants. Most of the time it reads only the announcements. An idle bucket is
 // listed just so often that a block without an announcement is found while replicas still have it.
-func (w *Worker) list(ctx context.Context) (map[string]*catalog.TenantBlocks, error) {
+func (w *workplace) list(ctx context.Context) (map[string]*catalog.TenantBlocks, error) {
 	now := w.cfg.Now()
 	if !w.cfg.Announced {
 		return w.search(ctx, now)
@@ -37,7 +37,7 @@ func (w *Worker) list(ctx context.Context) (map[string]*catalog.TenantBlocks, er
 }
 
 // search lists all blocks, or the recent ones while a complete listing would take too much time.
-func (w *Worker) search(ctx context.Context, now time.Time) (held map[string]*catalog.TenantBlocks, err error) {
+func (w *workplace) search(ctx context.Context, now time.Time) (held map[string]*catalog.TenantBlocks, err error) {
 	began := time.Now()
 	if took := w.cost.Usual(); took > time.Second && now.Sub(w.listed) < listShare*took {
 		held, err = w.scanner.ScanRecent(ctx, now)
@@ -52,13 +52,13 @@ func (w *Worker) search(ctx context.Context, now time.Time) (held map[string]*ca
 }
 
 // listedBefore reports whether the last listing of all blocks began before a time.
-func (w *Worker) listedBefore(t time.Time) bool {
+func (w *workplace) listedBefore(t time.Time) bool {
 	w.scanMu.Lock()
 	defer w.scanMu.Unlock()
 	return w.listed.Before(t)
 }
 
-func (w *Worker) expireAnnouncements(ctx context.Context) error {
+func (w *workplace) expireAnnouncements(ctx context.Context) error {
 	w.scanMu.Lock()
 	defer w.scanMu.Unlock()
 	return w.announcements.Expire(ctx, w.cfg.Now(), w.ownsIndex)

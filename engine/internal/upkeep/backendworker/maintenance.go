@@ -4,7 +4,11 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"sync"
+	"sync/atomic"
 	"time"
+
+	"github.com/google/uuid"
 
 	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/engine/internal/bucket/diskspace"
@@ -23,13 +27,43 @@ type writtenIndex struct {
 	digest  string
 
 	summaries   []string
-	mustRewrite bool // see [Worker.prepareRemoval]
+	mustRewrite bool // see [maintenanceWorker.prepareRemoval]
 
-	read   time.Time     // when the bucket last had it for certain; see [Worker.mayRenew]
+	read   time.Time     // when the bucket last had it for certain; see [maintenanceWorker.mayRenew]
 	object bucket.Object // as listed then
 }
 
-func (w *Worker) maintenanceLoop(ctx context.Context) {
+// maintenanceWorker writes the tenant indexes, and is the only part of a worker that deletes blocks.
+type maintenanceWorker struct {
+	*workplace
+	id        string // names its renewal
+	merges    *mergeWorker
+	pins      *marksWorker // copies the pinned traces of a block before its removal
+	indexes   *indexWorker
+	lastCycle atomic.Pointer[cycleOutcome]
+
+	// These belong to the maintenance loop.
+	owned   map[string]*ownedTenant
+	space   spaceState
+	renewal renewalState
+
+	clockMu sync.Mutex // held during a comparison
+	clock   clockCheck
+
+	cutShortMu sync.Mutex
+	cutShort   map[string]earlyRemoval // by tenant
+	evictions  chan struct{}
+}
+
+func newMaintenanceWorker(p *workplace, merges *mergeWorker, pins *marksWorker, indexes *indexWorker) *maintenanceWorker {
+	return &maintenanceWorker{
+		workplace: p, id: uuid.NewString(), merges: merges, pins: pins, indexes: indexes,
+		owned: map[string]*ownedTenant{}, space: spaceState{spared: map[block.ID]time.Time{}},
+		cutShort: map[string]earlyRemoval{}, evictions: make(chan struct{}, 1),
+	}
+}
+
+func (w *maintenanceWorker) maintenanceLoop(ctx context.Context) {
 	tick := time.NewTicker(w.cfg.Every)
 	defer tick.Stop()
 	for ctx.Err() == nil {
@@ -50,7 +84,7 @@ func (w *Worker) maintenanceLoop(ctx context.Context) {
 
 // Maintain runs one maintenance cycle for all tenants that this worker owns. It
 // tries each tenant and returns the joined errors.
-func (w *Worker) Maintain(ctx context.Context) error {
+func (w *maintenanceWorker) Maintain(ctx context.Context) error {
 	now := w.cfg.Now()
 	if err := w.scan(ctx); err != nil {
 		return err
@@ -71,7 +105,7 @@ func (w *Worker) Maintain(ctx context.Context) error {
 }
 
 // maintainTenant runs maintenance for one tenant.
-func (w *Worker) maintainTenant(ctx context.Context, t *ownedTenant, now time.Time) error {
+func (w *maintenanceWorker) maintainTenant(ctx context.Context, t *ownedTenant, now time.Time) error {
 	h := w.tenantBlocks(t.id)
 	w.m.damaged.WithLabelValues(t.id).Set(float64(h.LogDamaged(w.log, t.damaged)))
 	if h.ReadError != nil {
@@ -114,11 +148,11 @@ func (w *Worker) maintainTenant(ctx context.Context, t *ownedTenant, now time.Ti
 
 // writeIndex writes the index if the blocks have changed, or if readers would soon
 // consider it stale and it is not left to renewIndexes.
-func (w *Worker) writeIndex(
+func (w *maintenanceWorker) writeIndex(
 	ctx context.Context, t *ownedTenant, now time.Time, h *catalog.TenantBlocks, over []*block.Meta,
 ) error {
 	blocks := w.indexedBlocks(t.id, h, over)
-	groups, err := w.traceGroups(ctx, t.id)
+	groups, err := w.indexes.traceGroups(ctx, t.id)
 	if err != nil {
 		return err
 	}
@@ -156,7 +190,7 @@ func sameBlock(a, b *block.Meta) bool { return a == b || a.ID == b.ID && a.DataB
 
 // removeExpired removes blocks that are older than the retention, once they have
 // been out of the index long enough. It also removes damaged blocks of that age.
-func (w *Worker) removeExpired(
+func (w *maintenanceWorker) removeExpired(
 	ctx context.Context, t *ownedTenant, now time.Time,
 	h *catalog.TenantBlocks, over []*block.Meta, rules compactor.Config,
 ) error {
@@ -187,7 +221,7 @@ func (w *Worker) removeExpired(
 }
 
 // removeDamaged removes a damaged block that has expired. A sound meta.json names its block, and needs no other proof.
-func (w *Worker) removeDamaged(ctx context.Context, t *ownedTenant, d catalog.DamagedBlock) error {
+func (w *maintenanceWorker) removeDamaged(ctx context.Context, t *ownedTenant, d catalog.DamagedBlock) error {
 	if d.Meta != nil {
 		return w.remove(ctx, t.id, d.ID, "retention", "damage", d.Err)
 	}
@@ -203,7 +237,7 @@ func (w *Worker) removeDamaged(ctx context.Context, t *ownedTenant, d catalog.Da
 
 // removeAbandoned removes the remains of interrupted uploads and deletions. It
 // lists each folder again first, because an upload may have resumed.
-func (w *Worker) removeAbandoned(
+func (w *maintenanceWorker) removeAbandoned(
 	ctx context.Context, t *ownedTenant, now time.Time, h *catalog.TenantBlocks, rules compactor.Config,
 ) error {
 	for _, u := range h.Unfinished {
@@ -228,7 +262,7 @@ func (w *Worker) removeAbandoned(
 }
 
 // removeUnlisted removes a block that every reader knows to have left the index.
-func (w *Worker) removeUnlisted(ctx context.Context, m *block.Meta, reason string) error {
+func (w *maintenanceWorker) removeUnlisted(ctx context.Context, m *block.Meta, reason string) error {
 	for _, b := range w.tenantBlocks(m.Tenant).Blocks {
 		if b.Meta.ID == m.ID {
 			return w.removeUnpinned(ctx, b, reason, true)
@@ -238,7 +272,7 @@ func (w *Worker) removeUnlisted(ctx context.Context, m *block.Meta, reason strin
 }
 
 // remove deletes a block.
-func (w *Worker) remove(ctx context.Context, tenantID string, id block.ID, why string, more ...any) error {
+func (w *maintenanceWorker) remove(ctx context.Context, tenantID string, id block.ID, why string, more ...any) error {
 	if err := block.Delete(ctx, w.b, tenantID, id); err != nil {
 		w.m.retentionErrors.Inc()
 		return err

@@ -20,6 +20,7 @@ import (
 	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/internal/support/clock"
 	"github.com/ringctl/ringctl/internal/support/panics"
+	"github.com/ringctl/ringctl/internal/support/slowlock"
 )
 
 const (
@@ -29,7 +30,18 @@ const (
 	pinSkew = 10 * time.Minute
 )
 
-func (w *Worker) marksLoop(ctx context.Context) {
+// marksWorker rewrites the blocks that have deleted traces, and adds late spans to pins.
+type marksWorker struct {
+	*workplace
+	merges  *mergeWorker   // a rewrite is a merge of one block
+	pinning slowlock.Mutex // held while spans are added to a pin
+
+	// These belong to ApplyMarks.
+	dirty           map[string]map[block.ID]bool // the blocks that are known to have deleted traces, by tenant
+	refusalsExpired map[string]time.Time         // when the refusals of each tenant were last listed
+}
+
+func (w *marksWorker) marksLoop(ctx context.Context) {
 	for clock.Sleep(ctx, w.cfg.Every) == nil {
 		if err := w.ApplyMarks(ctx); err != nil && ctx.Err() == nil {
 			w.m.errors.Inc()
@@ -40,7 +52,7 @@ func (w *Worker) marksLoop(ctx context.Context) {
 
 // ApplyMarks examines the new blocks of the tenants that this worker owns: it adds their spans to pins, and rewrites those
 // with deleted traces. It tries each tenant and returns the joined errors. Calls must not overlap.
-func (w *Worker) ApplyMarks(ctx context.Context) error {
+func (w *marksWorker) ApplyMarks(ctx context.Context) error {
 	if w.cfg.Marks == nil || w.listedBefore(time.Unix(0, 0)) {
 		return nil
 	}
@@ -60,7 +72,7 @@ func (w *Worker) ApplyMarks(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-func (w *Worker) applyMarks(ctx context.Context, tenantID string) error {
+func (w *marksWorker) applyMarks(ctx context.Context, tenantID string) error {
 	h := w.tenantBlocks(tenantID)
 	if h.ReadError != nil {
 		return h.ReadError
@@ -95,7 +107,7 @@ func (w *Worker) applyMarks(ctx context.Context, tenantID string) error {
 }
 
 // expireRefusals removes the refusals of expired traces, at most once an hour, because it lists them all.
-func (w *Worker) expireRefusals(ctx context.Context, tenantID string, marks *tracemarks.Marks, now time.Time) {
+func (w *marksWorker) expireRefusals(ctx context.Context, tenantID string, marks *tracemarks.Marks, now time.Time) {
 	rules, _ := w.tenantConfig(tenantID)
 	if !marks.HasRefusals() || rules.Retention <= 0 || now.Sub(w.refusalsExpired[tenantID]) < time.Hour {
 		return
@@ -115,7 +127,7 @@ func (w *Worker) expireRefusals(ctx context.Context, tenantID string, marks *tra
 }
 
 // examineAll examines every block, also those that are replaced or expired but still stored. It updates w.dirty.
-func (w *Worker) examineAll(ctx context.Context, tenantID string, h *catalog.TenantBlocks, marks *tracemarks.Marks) (tracemarks.Progress, error) {
+func (w *marksWorker) examineAll(ctx context.Context, tenantID string, h *catalog.TenantBlocks, marks *tracemarks.Marks) (tracemarks.Progress, error) {
 	var p tracemarks.Progress
 	for _, d := range marks.Deletions {
 		p.Deletions = append(p.Deletions, d.ID)
@@ -163,7 +175,7 @@ func (w *Worker) examineAll(ctx context.Context, tenantID string, h *catalog.Ten
 }
 
 // examine adds the spans of a block to their pins, and reports whether it has a deleted trace.
-func (w *Worker) examine(ctx context.Context, b catalog.StoredBlock, marks *tracemarks.Marks) (dirty bool, err error) {
+func (w *marksWorker) examine(ctx context.Context, b catalog.StoredBlock, marks *tracemarks.Marks) (dirty bool, err error) {
 	defer panics.Recover(&err)
 	deleted := marks.DeletedIn(b.Meta.ID)
 	var pinned []trace.ID
@@ -215,7 +227,7 @@ func tracesIn(ctx context.Context, source columnar.Source, ids []trace.ID) (foun
 
 // rewriteAll replaces the visible blocks with deleted traces, unless they are about to be removed or belong to a Tempo that
 // may still run.
-func (w *Worker) rewriteAll(ctx context.Context, tenantID string, marks *tracemarks.Marks, rules compactor.Config) error {
+func (w *marksWorker) rewriteAll(ctx context.Context, tenantID string, marks *tracemarks.Marks, rules compactor.Config) error {
 	rules.KeepExpiredTempo = false // the output would expire at once
 	for id := range w.dirty[tenantID] {
 		now, all := w.cfg.Now(), w.tenantBlocks(tenantID).Metas()
@@ -225,18 +237,18 @@ func (w *Worker) rewriteAll(ctx context.Context, tenantID string, marks *tracema
 			continue
 		}
 		job := compactor.RewriteJob(now, all, visible[at], rules)
-		if !w.reserve(&job, now) { // a merge reads the block, or a merge of its window has failed lately
+		if !w.merges.reserve(&job, now) { // a merge reads the block, or a merge of its window has failed lately
 			continue
 		}
 		began := time.Now()
-		m, err := w.replace(ctx, job, func() bool { return w.ownsIndex(tenantID) }, func(dir string) (*block.Meta, error) {
+		m, err := w.merges.replace(ctx, job, func() bool { return w.ownsIndex(tenantID) }, func(dir string) (*block.Meta, error) {
 			return compactor.Rewrite(ctx, w.b, job, marks.DeletedIn(id), dir)
 		})
 		if m != nil {
 			w.log.Info("removed deleted traces from a block", "tenant", tenantID, "block", id, "by", m.ID,
 				"took", time.Since(began).Round(time.Millisecond))
 		}
-		w.finish(ctx, job, nil, err, time.Since(began))
+		w.merges.finish(ctx, job, nil, err, time.Since(began))
 	}
 	return ctx.Err()
 }

@@ -7,6 +7,8 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -14,7 +16,6 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/engine/internal/bucket/diskspace"
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
-	"github.com/ringctl/ringctl/engine/internal/storage/catalog"
 	"github.com/ringctl/ringctl/engine/internal/upkeep/compactor"
 	"github.com/ringctl/ringctl/internal/support/backoff"
 )
@@ -29,8 +30,42 @@ const (
 // many tenants make more of them than could run in turn.
 const smallMerges = 4
 
+// mergeWorker runs the merges that this worker owns, and keeps other jobs from replacing the same blocks.
+type mergeWorker struct {
+	*workplace
+	isSmall   func(*compactor.Job) bool // tests replace it
+	lastMerge atomic.Pointer[time.Time] // when the latest merge began
+
+	mu         sync.Mutex // guards all below; not held during bucket operations
+	running    []runningJob
+	failed     map[uint32]*failedJob  // jobs that failed, by hash
+	unreadable map[block.ID]time.Time // blocks that a merge could not read or hold, until they are tried again
+	last       string                 // tenant of the last merge
+}
+
+func newMergeWorker(p *workplace) *mergeWorker {
+	return &mergeWorker{
+		workplace: p, isSmall: (*compactor.Job).IsSmall, failed: map[uint32]*failedJob{}, unreadable: map[block.ID]time.Time{},
+	}
+}
+
+// failedJob delays the next attempt of a failed job.
+type failedJob struct {
+	failures int
+	until    time.Time
+}
+
+// forgetFailures drops what it knows of failed jobs that are long over, and of blocks that no longer exist.
+func (w *mergeWorker) forgetFailures(existing map[block.ID]bool) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	keepOnly(w.unreadable, existing)
+	now := w.cfg.Now()
+	maps.DeleteFunc(w.failed, func(_ uint32, b *failedJob) bool { return now.Sub(b.until) > maxBackoff })
+}
+
 // mergeLoop runs merges until ctx ends.
-func (w *Worker) mergeLoop(ctx context.Context) {
+func (w *mergeWorker) mergeLoop(ctx context.Context) {
 	var small errgroup.Group
 	small.SetLimit(smallMerges)
 	for ctx.Err() == nil {
@@ -40,8 +75,6 @@ func (w *Worker) mergeLoop(ctx context.Context) {
 			select {
 			case <-ctx.Done():
 			case <-changed:
-			case o := <-w.offers:
-				w.occupy(func() { o.ended <- w.runOffered(ctx, o) })
 			}
 		case w.isSmall(&job):
 			small.Go(func() error {
@@ -49,21 +82,19 @@ func (w *Worker) mergeLoop(ctx context.Context) {
 				return nil
 			})
 		default:
-			w.occupy(func() { w.runOwn(ctx, job) })
+			w.runOwn(ctx, job)
 		}
 	}
-	_ = small.Wait() // run logs the errors
+	_ = small.Wait() // runOwn logs the errors
 }
 
 // MergeOne runs the next merge that this worker owns. It returns false if there is
 // none or ctx has ended.
-func (w *Worker) MergeOne(ctx context.Context) bool {
+func (w *mergeWorker) MergeOne(ctx context.Context) bool {
 	if ctx.Err() != nil {
 		return false
 	}
-	w.mu.Lock()
-	w.unplanned = slices.Sorted(maps.Keys(w.blocks)) // time may have passed without a cycle
-	w.mu.Unlock()
+	w.planAllAgain() // time may have passed without a cycle
 	job, ok := w.next()
 	if ok {
 		w.runOwn(ctx, job)
@@ -71,30 +102,20 @@ func (w *Worker) MergeOne(ctx context.Context) bool {
 	return ok
 }
 
-// runOwn runs a reserved job that this worker owns.
-func (w *Worker) runOwn(ctx context.Context, job compactor.Job) {
-	_ = w.run(ctx, job, func() bool { return w.owner.Owns(job.Hash()) }) // run logs the error
-}
-
-// run runs a job that is reserved. It uploads the output only if wanted returns true by then.
-func (w *Worker) run(ctx context.Context, job compactor.Job, wanted func() bool) error {
+// runOwn runs a reserved job. It uploads the output only if this worker still owns the job by then.
+func (w *mergeWorker) runOwn(ctx context.Context, job compactor.Job) {
 	start := time.Now()
 	w.lastMerge.Store(&start)
-	m, err := w.merge(ctx, job, wanted)
+	m, err := w.merge(ctx, job, func() bool { return w.owner.Owns(job.Hash()) })
 	w.finish(ctx, job, m, err, time.Since(start))
-	return err
 }
 
 // next selects a job, alternating between tenants, and reserves it. A tenant without jobs is not planned again until
 // its next scan. Otherwise each merge would cost a plan for every tenant.
-func (w *Worker) next() (compactor.Job, bool) {
-	return w.nextOf(func(*compactor.Job) bool { return true })
-}
-
-// nextOf is next for the jobs that suit the caller.
-func (w *Worker) nextOf(suits func(*compactor.Job) bool) (compactor.Job, bool) {
+func (w *mergeWorker) next() (compactor.Job, bool) {
+	tenants := w.unplannedTenants()
 	w.mu.Lock()
-	tenants, last := slices.Clone(w.unplanned), w.last
+	last := w.last
 	w.mu.Unlock()
 	at, found := slices.BinarySearch(tenants, last)
 	if found {
@@ -109,7 +130,7 @@ func (w *Worker) nextOf(suits func(*compactor.Job) bool) (compactor.Job, bool) {
 			w.setPlanned(t, scanned)
 		}
 		for _, j := range jobs {
-			if suits(&j) && w.reserveIfCurrent(&j, now) {
+			if w.reserveIfCurrent(&j, now) {
 				return j, true
 			}
 		}
@@ -117,27 +138,18 @@ func (w *Worker) nextOf(suits func(*compactor.Job) bool) (compactor.Job, bool) {
 	return compactor.Job{}, false
 }
 
-// setPlanned notes that a tenant has no job, unless it was scanned again meanwhile.
-func (w *Worker) setPlanned(tenantID string, scanned *catalog.TenantBlocks) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if at, found := slices.BinarySearch(w.unplanned, tenantID); found && w.blocks[tenantID] == scanned {
-		w.unplanned = slices.Delete(w.unplanned, at, at+1)
-	}
-}
-
 // jobs returns the merges of a tenant that this worker owns.
-func (w *Worker) jobs(tenantID string, now time.Time) []compactor.Job {
+func (w *mergeWorker) jobs(tenantID string, now time.Time) []compactor.Job {
 	return slices.DeleteFunc(w.plan(tenantID, now), func(j compactor.Job) bool { return !w.owner.Owns(j.Hash()) })
 }
 
 // plan returns the merges of a tenant that are due at a time, of all workers. Settling comes last.
-func (w *Worker) plan(tenantID string, now time.Time) []compactor.Job {
+func (w *mergeWorker) plan(tenantID string, now time.Time) []compactor.Job {
 	return w.planWithin(w.mergeBytes(), tenantID, now)
 }
 
 // planWithin is plan for disks with room for a merge of some bytes.
-func (w *Worker) planWithin(room int64, tenantID string, now time.Time) []compactor.Job {
+func (w *mergeWorker) planWithin(room int64, tenantID string, now time.Time) []compactor.Job {
 	rules, merge := w.tenantConfig(tenantID)
 	h := w.tenantBlocks(tenantID)
 	rules.MaxBytes = min(rules.MaxBytes, room)
@@ -158,7 +170,7 @@ func (w *Worker) planWithin(room int64, tenantID string, now time.Time) []compac
 }
 
 // outstanding returns the number of blocks that wait for a merge by this worker.
-func (w *Worker) outstanding(tenantID string, now time.Time) float64 {
+func (w *mergeWorker) outstanding(tenantID string, now time.Time) float64 {
 	n := 0
 	for _, j := range w.jobs(tenantID, now) {
 		n += len(j.Inputs)
@@ -170,7 +182,7 @@ func (w *Worker) outstanding(tenantID string, now time.Time) float64 {
 var errObsolete = errors.New("merge is no longer needed")
 
 // merge runs a job.
-func (w *Worker) merge(ctx context.Context, job compactor.Job, wanted func() bool) (*block.Meta, error) {
+func (w *mergeWorker) merge(ctx context.Context, job compactor.Job, wanted func() bool) (*block.Meta, error) {
 	return w.replace(ctx, job, wanted, func(dir string) (*block.Meta, error) {
 		if job.Settling != nil {
 			return w.settle(ctx, job, dir)
@@ -181,7 +193,7 @@ func (w *Worker) merge(ctx context.Context, job compactor.Job, wanted func() boo
 
 // replace publishes the output of a job, which write puts below a folder. Because that may take minutes, it checks again
 // before the upload that the result is still needed.
-func (w *Worker) replace(ctx context.Context, job compactor.Job, owned func() bool, write func(dir string) (*block.Meta, error)) (m *block.Meta, err error) {
+func (w *mergeWorker) replace(ctx context.Context, job compactor.Job, owned func() bool, write func(dir string) (*block.Meta, error)) (m *block.Meta, err error) {
 	dir, err := os.MkdirTemp(w.cfg.Dir, scratchPrefix)
 	if err != nil {
 		return nil, err
@@ -207,7 +219,7 @@ func (w *Worker) replace(ctx context.Context, job compactor.Job, owned func() bo
 
 // postpone keeps some inputs of a job out of merges until they are twice as old. They are then tried with each other,
 // and a block that never fits is tried only a few times before it expires. The caller holds mu.
-func (w *Worker) postpone(job compactor.Job, ids []block.ID) {
+func (w *mergeWorker) postpone(job compactor.Job, ids []block.ID) {
 	now := w.cfg.Now()
 	for _, m := range job.Inputs {
 		if slices.Contains(ids, m.ID) {
@@ -217,7 +229,7 @@ func (w *Worker) postpone(job compactor.Job, ids []block.ID) {
 }
 
 // finish updates metrics and state after a job.
-func (w *Worker) finish(ctx context.Context, job compactor.Job, m *block.Meta, err error, took time.Duration) {
+func (w *mergeWorker) finish(ctx context.Context, job compactor.Job, m *block.Meta, err error, took time.Duration) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	hash := job.Hash()

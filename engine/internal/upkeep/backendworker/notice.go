@@ -13,7 +13,7 @@ import (
 
 // announceRetention logs how much a new retention deletes, before the blocks leave the index. For a worker that has
 // just started, a retention is new if blocks are so far beyond it that they would be gone already.
-func (w *Worker) announceRetention(t *ownedTenant, now time.Time, over []*block.Meta, rules compactor.Config) {
+func (w *maintenanceWorker) announceRetention(t *ownedTenant, now time.Time, over []*block.Meta, rules compactor.Config) {
 	before := t.retention
 	t.retention = &rules.Retention
 	isNew := before != nil && *before != rules.Retention
@@ -50,9 +50,9 @@ func describeBlocks(tenantID string, blocks []*block.Meta) []any {
 // earlyRemoval is the newest block of a tenant that was removed before its retention, and when.
 type earlyRemoval struct{ at, latest time.Time }
 
-func (w *Worker) noteAge(m *block.Meta) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
+func (w *maintenanceWorker) noteAge(m *block.Meta) {
+	w.cutShortMu.Lock()
+	defer w.cutShortMu.Unlock()
 	if !m.KeptSince().Before(w.cutShort[m.Tenant].latest) {
 		w.cutShort[m.Tenant] = earlyRemoval{w.cfg.Now(), m.KeptSince()}
 	}
@@ -63,16 +63,16 @@ func (w *Worker) noteAge(m *block.Meta) {
 }
 
 // Evicted signals to one receiver that a block was removed before its retention, so that it can warn at once.
-func (w *Worker) Evicted() <-chan struct{} { return w.evictions }
+func (w *maintenanceWorker) Evicted() <-chan struct{} { return w.evictions }
 
 // CutShort returns the tenants that keep less than a quarter of their retention, or less than a day if that has no
 // limit, because a block was removed for space or size within the last six hours.
-func (w *Worker) CutShort() (tenants []string) {
+func (w *maintenanceWorker) CutShort() (tenants []string) {
 	now := w.cfg.Now()
-	w.mu.Lock()
+	w.cutShortMu.Lock()
 	maps.DeleteFunc(w.cutShort, func(_ string, r earlyRemoval) bool { return now.Sub(r.at) > 6*time.Hour })
 	removals := maps.Clone(w.cutShort)
-	w.mu.Unlock()
+	w.cutShortMu.Unlock()
 	for _, id := range slices.Sorted(maps.Keys(removals)) {
 		rules, _ := w.tenantConfig(id)
 		if now.Sub(removals[id].latest) < cmp.Or(max(rules.Retention, 0)/4, 24*time.Hour) {

@@ -25,7 +25,7 @@ const (
 // People share buckets, and "exports/<UUID>/data.parquet" looks like an interrupted upload, as "jobs/<UUID>/meta.json"
 // looks like a damaged block. So each object must have the name of a part of a block, and a Parquet file must have
 // tempod's signature. Any other folder stays, and is examined again only when its time changes.
-func (w *Worker) removeIfOwn(
+func (w *maintenanceWorker) removeIfOwn(
 	ctx context.Context, t *ownedTenant, id block.ID, modified time.Time, objects []bucket.Object, why string, more ...any,
 ) error {
 	isOwn, err := w.isOwnFolder(ctx, t.id, id, objects)
@@ -46,7 +46,7 @@ func (t *ownedTenant) isForeign(id block.ID, modified time.Time) bool {
 	return ok && examined.Equal(modified)
 }
 
-func (w *Worker) listFolder(ctx context.Context, tenantID string, id block.ID) (objects []bucket.Object, _ error) {
+func (w *maintenanceWorker) listFolder(ctx context.Context, tenantID string, id block.ID) (objects []bucket.Object, _ error) {
 	err := w.b.List(ctx, block.Path(tenantID, id), func(o bucket.Object) error {
 		objects = append(objects, o)
 		return nil
@@ -54,7 +54,7 @@ func (w *Worker) listFolder(ctx context.Context, tenantID string, id block.ID) (
 	return objects, err
 }
 
-func (w *Worker) isOwnFolder(ctx context.Context, tenantID string, id block.ID, objects []bucket.Object) (bool, error) {
+func (w *maintenanceWorker) isOwnFolder(ctx context.Context, tenantID string, id block.ID, objects []bucket.Object) (bool, error) {
 	var parquet []bucket.Object
 	needsProof := false // a removal that was interrupted may have left only summaries, whose names have checksums
 	for _, o := range objects {
@@ -77,7 +77,7 @@ func (w *Worker) isOwnFolder(ctx context.Context, tenantID string, id block.ID, 
 	return !needsProof, nil
 }
 
-func (w *Worker) isSigned(ctx context.Context, o bucket.Object) (bool, error) {
+func (w *maintenanceWorker) isSigned(ctx context.Context, o bucket.Object) (bool, error) {
 	tail := make([]byte, min(o.Size, signatureWithin))
 	_, err := w.b.ReadAt(ctx, o.Name, tail, o.Size-int64(len(tail)))
 	if errors.Is(err, io.EOF) || errors.Is(err, bucket.ErrNotFound) || errors.Is(err, bucket.ErrDenied) {

@@ -61,7 +61,7 @@ func TestOnlyOwnScratchDirectoriesAreRemoved(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	w := &Worker{cfg: Config{Dir: filepath.Join(root, "d[1]")}, log: quiet}
+	w := &Worker{workplace: &workplace{cfg: Config{Dir: filepath.Join(root, "d[1]")}, log: quiet}}
 	if err := w.clearScratch(); err != nil {
 		t.Fatal(err)
 	}

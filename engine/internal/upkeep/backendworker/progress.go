@@ -19,14 +19,14 @@ const longestCycle = 2 * time.Hour
 
 // MaintenanceFails reports whether the last maintenance cycle has failed, or whether the next one hangs. These cycles
 // apply the retention.
-func (w *Worker) MaintenanceFails() bool {
+func (w *maintenanceWorker) MaintenanceFails() bool {
 	last := w.lastCycle.Load()
 	return last != nil && (last.failed || time.Since(last.ended) > w.cfg.Every+longestCycle)
 }
 
 // waitsForSpace reports whether a merge is due, but no merge fits on the disks. A lack that the retention by free space
 // is about to end does not count.
-func (w *Worker) waitsForSpace() bool {
+func (w *mergeWorker) waitsForSpace() bool {
 	if blocks := w.cfg.BucketDisk.Recent(); w.mergeBytes() > 0 || (blocks.KeepPercent > 0 && blocks.Spare() <= 0) {
 		return false
 	}
@@ -37,7 +37,7 @@ func (w *Worker) waitsForSpace() bool {
 }
 
 // MergesFail reports whether the merges hang, or whether a needed merge has failed twice or lacks disk space.
-func (w *Worker) MergesFail() bool {
+func (w *mergeWorker) MergesFail() bool {
 	if w.waitsForSpace() {
 		return true
 	}

@@ -23,13 +23,13 @@ type renewalState struct {
 
 // isDue reports whether readers would soon consider an index of some time stale. It uses the wall clock, to notice its
 // jumps.
-func (w *Worker) isDue(written, now time.Time) bool {
+func (w *maintenanceWorker) isDue(written, now time.Time) bool {
 	return now.Round(0).Sub(written.Round(0)).Abs() >= w.cfg.Stale/3
 }
 
 // prepareRemoval makes a cycle rewrite an old index if blocks that it leaves out will soon be removed. A reader that
 // knows no renewals would otherwise find these blocks by listing, and miss them in a query.
-func (w *Worker) prepareRemoval(t *ownedTenant, now time.Time, over, oversized []*block.Meta, rules compactor.Config) {
+func (w *maintenanceWorker) prepareRemoval(t *ownedTenant, now time.Time, over, oversized []*block.Meta, rules compactor.Config) {
 	soon := func(m *block.Meta) bool { return compactor.Removable(now.Add(w.readerDelay()), m, rules) }
 	if x := t.index; x != nil {
 		x.mustRewrite = w.isDue(x.built, now) && (len(oversized) > 0 || slices.ContainsFunc(over, soon))
@@ -37,8 +37,8 @@ func (w *Worker) prepareRemoval(t *ownedTenant, now time.Time, over, oversized [
 }
 
 // mayRenew reports whether a renewal may stand for rewriting an index that is due. After a jump of the clock an index
-// is rewritten instead, because [Worker.checkClock] needs its time before anything is removed.
-func (w *Worker) mayRenew(ctx context.Context, t *ownedTenant, now time.Time) bool {
+// is rewritten instead, because [maintenanceWorker.checkClock] needs its time before anything is removed.
+func (w *maintenanceWorker) mayRenew(ctx context.Context, t *ownedTenant, now time.Time) bool {
 	x, last, wall := t.index, w.lastCheck(), now.Round(0)
 	jumped := wall.Sub(last.cycle.Round(0)).Abs() > min(w.cfg.Stale+w.cfg.Every, maxClockAhead)
 	if last.err != nil || jumped || wall.Before(x.built.Round(0)) {
@@ -56,20 +56,20 @@ func (w *Worker) mayRenew(ctx context.Context, t *ownedTenant, now time.Time) bo
 }
 
 // isOverwritten reports whether the last listing shows another object for an index than the one that was last read.
-func (w *Worker) isOverwritten(t *ownedTenant) bool {
+func (w *maintenanceWorker) isOverwritten(t *ownedTenant) bool {
 	listed := w.listedIndex(t.id)
 	return !w.listedBefore(t.index.read.Add(time.Nanosecond)) &&
 		(listed.Name == "" || listed.Size != t.index.object.Size || !listed.Modified.Equal(t.index.object.Modified))
 }
 
-func (w *Worker) listedIndex(tenantID string) bucket.Object {
+func (w *maintenanceWorker) listedIndex(tenantID string) bucket.Object {
 	w.scanMu.Lock()
 	defer w.scanMu.Unlock()
 	return w.scanner.IndexObject(tenantID)
 }
 
 // renewIndexes renews the indexes that this cycle has found unchanged, if any of them is due.
-func (w *Worker) renewIndexes(ctx context.Context, now time.Time) error {
+func (w *maintenanceWorker) renewIndexes(ctx context.Context, now time.Time) error {
 	if len(w.owned) == 0 && w.renewal.stored {
 		w.renewal.stored = false
 		return w.b.Delete(ctx, catalog.RenewalName(w.id))
@@ -88,7 +88,7 @@ func (w *Worker) renewIndexes(ctx context.Context, now time.Time) error {
 		return nil
 	}
 	if err := catalog.RenewIndexes(ctx, w.b, w.id, now, digests); diskspace.IsFull(err) {
-		return nil // readers list the blocks, as after [Worker.dropIndex]
+		return nil // readers list the blocks, as after [maintenanceWorker.dropIndex]
 	} else if err != nil {
 		return err
 	}

@@ -31,7 +31,7 @@ type proof struct {
 // replaced is not enough, because a settled block leaves spans to its neighbours, and a neighbour can be damaged or
 // lost afterwards. The worker then writes these spans to a new block before it removes their last other copy.
 type cleanup struct {
-	w       *Worker
+	w       *maintenanceWorker
 	t       *ownedTenant
 	now     time.Time
 	stored  []*block.Meta
@@ -41,7 +41,7 @@ type cleanup struct {
 
 // removeReplaced removes blocks that were replaced long enough ago. Comparisons can take long, and the indexes wait for
 // them, so the next cycle continues if they take more than its interval.
-func (w *Worker) removeReplaced(
+func (w *maintenanceWorker) removeReplaced(
 	ctx context.Context, t *ownedTenant, now time.Time, h *catalog.TenantBlocks, rules compactor.Config,
 ) error {
 	clear(t.verified) // a block that was sound in an earlier cycle may be lost by now

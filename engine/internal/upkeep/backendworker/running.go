@@ -8,7 +8,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/upkeep/compactor"
 )
 
-// runningJob is a job in progress, on this worker or on a worker that helps it.
+// runningJob is a job in progress.
 type runningJob struct {
 	inputs []block.ID
 	reads  []block.ID // the inputs, and the neighbours with which settling compares them
@@ -39,7 +39,7 @@ func (r runningJob) disturbs(other runningJob) bool {
 // The jobs of one plan do not disturb each other, but a later plan can divide the blocks differently. Of two outputs
 // with a common input, one would be discarded. A block that was settled against a replaced neighbour would have to be
 // settled again. Jobs that do not disturb each other do what they would do in turn.
-func (w *Worker) reserve(j *compactor.Job, now time.Time) bool {
+func (w *mergeWorker) reserve(j *compactor.Job, now time.Time) bool {
 	r := newRunningJob(j)
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -55,7 +55,7 @@ func (w *Worker) reserve(j *compactor.Job, now time.Time) bool {
 
 // reserveIfCurrent is reserve for a job that another goroutine may have finished since it was planned. That goroutine
 // reads the list again before it releases the job, so the list shows it.
-func (w *Worker) reserveIfCurrent(j *compactor.Job, now time.Time) bool {
+func (w *mergeWorker) reserveIfCurrent(j *compactor.Job, now time.Time) bool {
 	if !w.reserve(j, now) {
 		return false
 	}
@@ -69,7 +69,7 @@ func (w *Worker) reserveIfCurrent(j *compactor.Job, now time.Time) bool {
 }
 
 // release ends the reservation of a job, and wakes the loops that may have waited for it. The caller holds mu.
-func (w *Worker) release(j *compactor.Job) {
+func (w *mergeWorker) release(j *compactor.Job) {
 	inputs := idsOf(j.Inputs)
 	w.running = slices.DeleteFunc(w.running, func(r runningJob) bool { return slices.Equal(r.inputs, inputs) })
 	w.wakeMerges()

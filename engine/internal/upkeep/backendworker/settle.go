@@ -14,13 +14,13 @@ import (
 
 // planSettling is [compactor.PlanSettling] within the space of the scratch directory. A job holds its inputs, the same
 // without copies, and its output.
-func (w *Worker) planSettling(now time.Time, all []*block.Meta, rules compactor.Config) []compactor.Job {
+func (w *mergeWorker) planSettling(now time.Time, all []*block.Meta, rules compactor.Config) []compactor.Job {
 	rules.MaxBytes = min(rules.MaxBytes, max(w.cfg.ScratchDisk.Recent().Spare()/4, 1))
 	return compactor.PlanSettling(now, all, rules)
 }
 
 // settle writes the output of a job of [compactor.PlanSettling] below a folder.
-func (w *Worker) settle(ctx context.Context, job compactor.Job, dir string) (_ *block.Meta, err error) {
+func (w *mergeWorker) settle(ctx context.Context, job compactor.Job, dir string) (_ *block.Meta, err error) {
 	defer panics.Recover(&err)
 	if err := w.checkRecords(ctx, job); err != nil {
 		return nil, err
@@ -30,7 +30,7 @@ func (w *Worker) settle(ctx context.Context, job compactor.Job, dir string) (_ *
 
 // checkRecords returns errObsolete if a job was planned from the index of an earlier release, which leaves out what
 // blocks record of their neighbours. The worker then reads all metas of the tenant instead of settling them again.
-func (w *Worker) checkRecords(ctx context.Context, job compactor.Job) error {
+func (w *mergeWorker) checkRecords(ctx context.Context, job compactor.Job) error {
 	for _, listed := range slices.Concat(job.Inputs, job.Settling.Neighbours()) {
 		if listed.Level == 0 || listed.Settled {
 			continue
@@ -53,7 +53,7 @@ func (w *Worker) checkRecords(ctx context.Context, job compactor.Job) error {
 }
 
 // backgroundReads returns a bucket that reads ahead, without the caches of queries.
-func (w *Worker) backgroundReads() bucket.Bucket {
+func (w *workplace) backgroundReads() bucket.Bucket {
 	if shared, ok := w.cfg.Reads.(*rangecache.Reader); ok {
 		return rangecache.New(shared.Store, rangecache.Config{MemoryBytes: summaryCache, AheadBytes: summaryCache})
 	}

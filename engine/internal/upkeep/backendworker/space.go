@@ -59,7 +59,7 @@ func (s *spaceState) evicted() map[block.ID]bool {
 
 // awaitCycle waits for a tick. With retention by free space it returns earlier if the disk is below its floor, because
 // a small disk can fill between two ticks. The pause keeps cycles that free nothing from taking a core.
-func (w *Worker) awaitCycle(ctx context.Context, tick <-chan time.Time, pause time.Duration) {
+func (w *maintenanceWorker) awaitCycle(ctx context.Context, tick <-chan time.Time, pause time.Duration) {
 	var poll <-chan time.Time
 	if w.cfg.BucketDisk.Recent().KeepPercent > 0 {
 		poll = time.After(max(pause, spacePoll))
@@ -80,7 +80,7 @@ func (w *Worker) awaitCycle(ctx context.Context, tick <-chan time.Time, pause ti
 }
 
 // planSpace measures the disk, and chooses the blocks that must go for its target to be free.
-func (w *Worker) planSpace(now time.Time) {
+func (w *maintenanceWorker) planSpace(now time.Time) {
 	s, u := &w.space, w.cfg.BucketDisk.Usage()
 	if now.Sub(s.owedAt).Abs() > returnWithin || u.Free.Bytes > s.owedFree+s.owed.Bytes/2 {
 		s.owed = diskspace.Amount{}
@@ -103,15 +103,12 @@ func (w *Worker) planSpace(now time.Time) {
 		w.log.Warn("merges wait until the free disk space is twice the reserve, and queries get slower meanwhile; " +
 			"free some space or enlarge the disk")
 	}
-	evicted := s.evicted()
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.evicted = evicted
+	w.setEvicted(s.evicted())
 }
 
 // chooseEvictions adds evictions until the target is free once all removals are done, and marks as many as urgent as
 // the floor needs now. Workers that share the disk see the same blocks, and each takes those of its own tenants.
-func (w *Worker) chooseEvictions(now time.Time, u diskspace.Usage) {
+func (w *maintenanceWorker) chooseEvictions(now time.Time, u diskspace.Usage) {
 	s := &w.space
 	tenants, expired, replaced := w.holdings(now)
 	toFloor, toTarget := u.BelowFloor().Minus(expired), u.BelowTarget().Minus(expired).Minus(replaced)
@@ -140,7 +137,7 @@ func (w *Worker) chooseEvictions(now time.Time, u diskspace.Usage) {
 
 // holdings returns the blocks that may be evicted, and the space of those that will be removed anyway: expired or
 // oversized ones, and replaced ones. Tempo's blocks stay while it may still use them.
-func (w *Worker) holdings(now time.Time) (tenants []*holding, expired, replaced diskspace.Amount) {
+func (w *maintenanceWorker) holdings(now time.Time) (tenants []*holding, expired, replaced diskspace.Amount) {
 	evicted := w.space.evicted()
 	for _, id := range w.tenants() {
 		h := w.tenantBlocks(id)
@@ -167,13 +164,6 @@ func (w *Worker) holdings(now time.Time) (tenants []*holding, expired, replaced 
 	return tenants, expired, replaced
 }
 
-// evictedOf returns the chosen blocks of a tenant.
-func (w *Worker) evictedOf(h *catalog.TenantBlocks) []*block.Meta {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return slices.DeleteFunc(h.Metas(), func(m *block.Meta) bool { return !w.evicted[m.ID] })
-}
-
 // removal is a list of blocks of one tenant that freeSpace removes in order.
 type removal struct {
 	blocks []*block.Meta
@@ -182,7 +172,7 @@ type removal struct {
 
 // dueRemovals returns what freeSpace removes in a cycle, and forgets those evictions. It includes only tenants whose
 // index the cycle has brought up to date.
-func (w *Worker) dueRemovals(now time.Time) (due []removal) {
+func (w *maintenanceWorker) dueRemovals(now time.Time) (due []removal) {
 	for _, id := range slices.Sorted(maps.Keys(w.owned)) {
 		due, w.owned[id].undelayed = append(due, w.owned[id].undelayed...), nil
 	}
@@ -204,7 +194,7 @@ func (w *Worker) dueRemovals(now time.Time) (due []removal) {
 }
 
 // freeSpace removes the evicted blocks that are due, and the expired ones that do not wait.
-func (w *Worker) freeSpace(ctx context.Context, now time.Time) error {
+func (w *maintenanceWorker) freeSpace(ctx context.Context, now time.Time) error {
 	s, due := &w.space, w.dueRemovals(now)
 	s.removed = false
 	if len(due) == 0 {
@@ -246,7 +236,7 @@ func (w *Worker) freeSpace(ctx context.Context, now time.Time) error {
 
 // removeUnpinned removes a block after adding its spans to their pins. ApplyMarks does that too, but a block that is
 // removed early may not have had its turn. If it has waited for the readers, the last poll knows its pins.
-func (w *Worker) removeUnpinned(ctx context.Context, b catalog.StoredBlock, reason string, hasWaited bool) error {
+func (w *maintenanceWorker) removeUnpinned(ctx context.Context, b catalog.StoredBlock, reason string, hasWaited bool) error {
 	m := b.Meta
 	if w.cfg.Marks != nil {
 		marks, err := w.cfg.Marks.Polled(ctx, m.Tenant)
@@ -256,7 +246,7 @@ func (w *Worker) removeUnpinned(ctx context.Context, b catalog.StoredBlock, reas
 		if marks != nil { // a damaged deletion does not concern the pins
 			err = nil
 			if len(marks.Pins) > 0 {
-				_, err = w.examine(ctx, b, marks)
+				_, err = w.pins.examine(ctx, b, marks)
 			}
 		}
 		_, isCorrupt := errors.AsType[*block.CorruptError](err)
@@ -272,7 +262,7 @@ func (w *Worker) removeUnpinned(ctx context.Context, b catalog.StoredBlock, reas
 
 // dropIndex removes the index of a tenant after the disk had no room for a new one. The old one would name blocks that
 // are about to be removed; without one, readers list the blocks.
-func (w *Worker) dropIndex(ctx context.Context, t *ownedTenant, now time.Time, cause error) error {
+func (w *maintenanceWorker) dropIndex(ctx context.Context, t *ownedTenant, now time.Time, cause error) error {
 	if !t.lacksIndex {
 		w.log.Warn(
 			"no disk space for the tenant index, so other processes list the blocks instead", "tenant", t.id, "err", cause)
@@ -284,7 +274,7 @@ func (w *Worker) dropIndex(ctx context.Context, t *ownedTenant, now time.Time, c
 
 // mergeBytes returns the size of the largest merge that the disks have room for. It holds copies of its inputs and its
 // output, and then its output twice. Concurrent merges divide the room.
-func (w *Worker) mergeBytes() int64 {
+func (w *workplace) mergeBytes() int64 {
 	blocks := w.cfg.BucketDisk.Recent()
 	spare := min(w.cfg.ScratchDisk.Recent().Spare(), blocks.Spare())
 	return min(spare/2/int64(w.cfg.Merges), blocks.MaxBlock())

@@ -42,7 +42,15 @@ type summaryCheck struct {
 	at     time.Time
 }
 
-func (w *Worker) summaryLoop(ctx context.Context) {
+// summaryWorker writes the summaries of the tenants that this worker owns.
+type summaryWorker struct {
+	*workplace
+	merges        *mergeWorker             // tells which blocks are about to be replaced
+	summaries     map[string]*summaryState // by tenant; belongs to summarize
+	minSummarized int64
+}
+
+func (w *summaryWorker) summaryLoop(ctx context.Context) {
 	for wait := w.cfg.Every; clock.Sleep(ctx, wait) == nil; {
 		more, err := w.summarize(ctx)
 		wait = w.cfg.Every
@@ -56,7 +64,7 @@ func (w *Worker) summaryLoop(ctx context.Context) {
 
 // summarize removes the outdated summaries of the tenants that this worker owns, and builds missing ones, newest
 // first. It spends about one cycle on a tenant, and reports whether one has more to build. Calls must not overlap.
-func (w *Worker) summarize(ctx context.Context) (more bool, err error) {
+func (w *summaryWorker) summarize(ctx context.Context) (more bool, err error) {
 	before, verifies := w.summaries, true
 	w.summaries = map[string]*summaryState{}
 	for _, t := range w.tenants() {
@@ -83,7 +91,7 @@ func (w *Worker) summarize(ctx context.Context) (more bool, err error) {
 // summarizer is one pass over the summaries of a tenant.
 type summarizer struct {
 	*summaryState
-	w      *Worker
+	w      *summaryWorker
 	tenant string
 	now    time.Time
 	cache  *block.Cache

@@ -88,7 +88,7 @@ func (s *summarizer) dueHours(
 		}
 	}
 	if len(due) > 0 && merges {
-		merging := inputsOf(s.w.plan(s.tenant, now.Add(soon)))
+		merging := inputsOf(s.w.merges.plan(s.tenant, now.Add(soon)))
 		due = slices.DeleteFunc(due, func(b *hourBlocks) bool {
 			return slices.ContainsFunc(b.blocks, func(m *block.Meta) bool { return merging[m.ID] })
 		})

@@ -11,7 +11,7 @@ import (
 )
 
 // logExempt warns once a day about blocks of Tempo that are kept because no retention is configured.
-func (w *Worker) logExempt(t *ownedTenant, now time.Time, h *catalog.TenantBlocks, rules compactor.Config) {
+func (w *maintenanceWorker) logExempt(t *ownedTenant, now time.Time, h *catalog.TenantBlocks, rules compactor.Config) {
 	if rules.Retention <= 0 || now.Sub(t.exempt) < 24*time.Hour {
 		return
 	}
@@ -30,7 +30,7 @@ func (w *Worker) logExempt(t *ownedTenant, now time.Time, h *catalog.TenantBlock
 
 // indexedBlocks returns the blocks for the index of a tenant, without the expired ones. A kept original of Tempo takes the
 // place of its expired copy at once, although the copy is deleted later.
-func (w *Worker) indexedBlocks(tenantID string, h *catalog.TenantBlocks, over []*block.Meta) []*block.Meta {
+func (w *maintenanceWorker) indexedBlocks(tenantID string, h *catalog.TenantBlocks, over []*block.Meta) []*block.Meta {
 	expired := func(m *block.Meta) bool { return slices.Contains(over, m) }
 	blocks := slices.DeleteFunc(h.Visible(), expired)
 	if rules, _ := w.tenantConfig(tenantID); len(over) == 0 || !rules.KeepConverted {
@@ -47,7 +47,7 @@ func (w *Worker) indexedBlocks(tenantID string, h *catalog.TenantBlocks, over []
 
 // removeCompacted removes blocks that Tempo has marked for deletion. While Tempo may still run, they are left to it until the
 // mark is older than the retention.
-func (w *Worker) removeCompacted(ctx context.Context, tenantID string, now time.Time, h *catalog.TenantBlocks, rules compactor.Config) error {
+func (w *maintenanceWorker) removeCompacted(ctx context.Context, tenantID string, now time.Time, h *catalog.TenantBlocks, rules compactor.Config) error {
 	for _, b := range h.Compacted {
 		age := now.Sub(b.Modified)
 		expired := rules.Retention > 0 && age > rules.Retention

@@ -13,7 +13,6 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
 	"github.com/ringctl/ringctl/engine/internal/storage/catalog"
 	"github.com/ringctl/ringctl/engine/internal/support/pause"
-	"github.com/ringctl/ringctl/engine/internal/upkeep/compactor"
 )
 
 // ownedTenant holds the state of the maintenance for a tenant while this worker owns it. A new owner starts without
@@ -26,27 +25,22 @@ type ownedTenant struct {
 	verified   map[block.ID]bool      // merged blocks that could be opened in this cycle
 	damaged    map[block.ID]bool      // damaged blocks that were logged
 	unlisted   map[block.ID]time.Time // expired blocks, with the time they left the index
-	foreign    map[block.ID]time.Time // see [Worker.removeIfOwn]
+	foreign    map[block.ID]time.Time // see [maintenanceWorker.removeIfOwn]
 	exempt     time.Time              // when its blocks that outlive the retention were last logged
 
 	retention  *time.Duration // of the last cycle; nil before the first
 	maintained time.Time      // the last cycle that has brought the index up to date and may remove blocks
-	lacksIndex bool           // see [Worker.dropIndex]
-	undelayed  []removal      // left to [Worker.freeSpace]
-}
-
-// ownsIndex reports whether this worker maintains a tenant.
-func (w *Worker) ownsIndex(tenantID string) bool {
-	return w.owner.Owns(compactor.Hash("build-tenant-index-0-" + tenantID))
+	lacksIndex bool           // see [maintenanceWorker.dropIndex]
+	undelayed  []removal      // left to [maintenanceWorker.freeSpace]
 }
 
 // claim returns those of some tenants that this worker owns now, and forgets the others.
-func (w *Worker) claim(tenants []string, now time.Time) (owned []*ownedTenant) {
+func (w *maintenanceWorker) claim(tenants []string, now time.Time) (owned []*ownedTenant) {
 	for _, id := range tenants {
-		w.m.outstanding.WithLabelValues(id).Set(w.outstanding(id, now))
+		w.m.outstanding.WithLabelValues(id).Set(w.merges.outstanding(id, now))
 		if !w.ownsIndex(id) {
 			delete(w.owned, id)
-			w.forgetTraces(id)
+			w.indexes.forgetTraces(id)
 			w.m.builder.WithLabelValues(id).Set(0)
 			continue
 		}
@@ -67,7 +61,7 @@ func (w *Worker) claim(tenants []string, now time.Time) (owned []*ownedTenant) {
 const concurrentTenants = 32
 
 // maintainAll maintains some tenants and returns the joined errors.
-func (w *Worker) maintainAll(ctx context.Context, tenants []*ownedTenant, now time.Time) error {
+func (w *maintenanceWorker) maintainAll(ctx context.Context, tenants []*ownedTenant, now time.Time) error {
 	errs, unlisted := make([]error, len(tenants)), w.scanGained(ctx, tenants, now)
 	var group errgroup.Group
 	group.SetLimit(concurrentTenants)
@@ -100,7 +94,7 @@ func (w *Worker) maintainAll(ctx context.Context, tenants []*ownedTenant, now ti
 
 // scanGained lists the tenants whose index this worker has yet to write, unless the cycle has listed all blocks: the
 // previous owner may have deleted some. It returns the errors by tenant.
-func (w *Worker) scanGained(ctx context.Context, tenants []*ownedTenant, now time.Time) map[string]error {
+func (w *maintenanceWorker) scanGained(ctx context.Context, tenants []*ownedTenant, now time.Time) map[string]error {
 	var ids []string
 	for _, t := range tenants {
 		if t.index == nil {
@@ -114,7 +108,7 @@ func (w *Worker) scanGained(ctx context.Context, tenants []*ownedTenant, now tim
 }
 
 // removeEmptyTenants removes the indexes of the tenants that had no blocks in a listing of this cycle.
-func (w *Worker) removeEmptyTenants(ctx context.Context, withBlocks []string, now time.Time) error {
+func (w *maintenanceWorker) removeEmptyTenants(ctx context.Context, withBlocks []string, now time.Time) error {
 	indexes := w.scanner.Indexes()
 	errs := make([]error, len(indexes))
 	var group errgroup.Group
@@ -124,11 +118,11 @@ func (w *Worker) removeEmptyTenants(ctx context.Context, withBlocks []string, no
 			continue
 		}
 		group.Go(func() error {
-			errs[i] = errors.Join(catalog.RemoveIndex(ctx, w.b, id), w.removeTraceIndexes(ctx, id, nil, 0))
+			errs[i] = errors.Join(catalog.RemoveIndex(ctx, w.b, id), w.indexes.removeTraceIndexes(ctx, id, nil, 0))
 			return nil
 		})
 		delete(w.owned, id)
-		w.forgetTraces(id)
+		w.indexes.forgetTraces(id)
 		w.m.builder.DeleteLabelValues(id)
 		w.m.damaged.DeleteLabelValues(id)
 		w.m.outstanding.DeleteLabelValues(id)
@@ -138,29 +132,14 @@ func (w *Worker) removeEmptyTenants(ctx context.Context, withBlocks []string, no
 }
 
 // prune drops the state of blocks that no longer exist.
-func (w *Worker) prune() {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	there := map[block.ID]bool{}
-	for _, h := range w.blocks {
-		for i := range h.Blocks {
-			there[h.Blocks[i].Meta.ID] = true
-		}
-		for _, d := range h.Damaged {
-			there[d.ID] = true
-		}
-		for _, u := range h.Unfinished {
-			there[u.ID] = true
-		}
-	}
+func (w *maintenanceWorker) prune() {
+	there := w.existingBlocks()
 	for _, t := range w.owned {
 		keepOnly(t.damaged, there)
 		keepOnly(t.unlisted, there)
 		keepOnly(t.foreign, there)
 	}
-	keepOnly(w.unreadable, there)
-	now := w.cfg.Now()
-	maps.DeleteFunc(w.failed, func(_ uint32, b *failedJob) bool { return now.Sub(b.until) > maxBackoff })
+	w.merges.forgetFailures(there)
 }
 
 func keepOnly[V any](of map[block.ID]V, keep map[block.ID]bool) {

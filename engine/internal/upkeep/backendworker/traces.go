@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/google/uuid"
@@ -36,8 +37,15 @@ const (
 	traceCache = 64 << 20
 )
 
+// indexWorker writes the trace indexes of the tenants that this worker owns.
+type indexWorker struct {
+	*workplace
+	tracesMu sync.Mutex
+	traces   map[string][]traceGroup // by tenant, once its index was read
+}
+
 // traceGroups returns the trace indexes of a tenant, at first those that an earlier owner of the tenant has built.
-func (w *Worker) traceGroups(ctx context.Context, tenantID string) ([]traceGroup, error) {
+func (w *indexWorker) traceGroups(ctx context.Context, tenantID string) ([]traceGroup, error) {
 	w.tracesMu.Lock()
 	groups, ok := w.traces[tenantID]
 	w.tracesMu.Unlock()
@@ -62,14 +70,14 @@ func (w *Worker) traceGroups(ctx context.Context, tenantID string) ([]traceGroup
 	return w.traces[tenantID], nil
 }
 
-func (w *Worker) forgetTraces(tenantID string) {
+func (w *indexWorker) forgetTraces(tenantID string) {
 	w.tracesMu.Lock()
 	defer w.tracesMu.Unlock()
 	delete(w.traces, tenantID)
 }
 
 // traceLoop builds trace indexes until ctx ends.
-func (w *Worker) traceLoop(ctx context.Context) {
+func (w *indexWorker) traceLoop(ctx context.Context) {
 	tick := time.NewTicker(w.cfg.Every)
 	defer tick.Stop()
 	for {
@@ -90,7 +98,7 @@ func (w *Worker) traceLoop(ctx context.Context) {
 }
 
 // IndexTraces builds a trace index if enough blocks of a tenant are in none and will not be merged soon.
-func (w *Worker) IndexTraces(ctx context.Context, tenantID string) error {
+func (w *indexWorker) IndexTraces(ctx context.Context, tenantID string) error {
 	groups, err := w.traceGroups(ctx, tenantID)
 	if err != nil {
 		return err
@@ -180,7 +188,7 @@ func inputsOf(jobs []compactor.Job) map[block.ID]bool {
 }
 
 // buildTraceIndex writes the trace index of some blocks to the bucket.
-func (w *Worker) buildTraceIndex(ctx context.Context, tenantID string, members []*block.Meta) (g traceGroup, err error) {
+func (w *indexWorker) buildTraceIndex(ctx context.Context, tenantID string, members []*block.Meta) (g traceGroup, err error) {
 	dir, err := os.MkdirTemp(w.cfg.Dir, scratchPrefix+"traces-*")
 	if err != nil {
 		return g, err
@@ -235,7 +243,7 @@ func tracesOf(ctx context.Context, b bucket.Bucket, cache *block.Cache, m *block
 }
 
 // removeTraceIndexes removes the trace indexes of a tenant except some, once they are old enough.
-func (w *Worker) removeTraceIndexes(ctx context.Context, tenantID string, except []traceGroup, age time.Duration) error {
+func (w *indexWorker) removeTraceIndexes(ctx context.Context, tenantID string, except []traceGroup, age time.Duration) error {
 	var old []string
 	err := w.b.List(ctx, catalog.TraceIndexPrefix+tenantID+"/", func(o bucket.Object) error {
 		used := slices.ContainsFunc(except, func(g traceGroup) bool { return strings.HasSuffix(o.Name, "/"+g.id) })

@@ -22,7 +22,7 @@ type pageCheck struct {
 // verify reports whether a merged block can be read, before the blocks that it
 // replaced are removed. If it cannot and its inputs still exist, verify removes it,
 // which makes the inputs visible again.
-func (w *Worker) verify(
+func (w *maintenanceWorker) verify(
 	ctx context.Context, t *ownedTenant, now time.Time, id block.ID, h *catalog.TenantBlocks,
 ) (bool, error) {
 	err := w.readWhole(ctx, t, now, id)
@@ -37,7 +37,7 @@ func (w *Worker) verify(
 }
 
 // readWhole returns an error unless a block can be opened in this cycle, and its pages have been read lately.
-func (w *Worker) readWhole(ctx context.Context, t *ownedTenant, now time.Time, id block.ID) error {
+func (w *maintenanceWorker) readWhole(ctx context.Context, t *ownedTenant, now time.Time, id block.ID) error {
 	if t.verified[id] {
 		return nil
 	}
@@ -50,7 +50,7 @@ func (w *Worker) readWhole(ctx context.Context, t *ownedTenant, now time.Time, i
 }
 
 // checkPages finds damage that a sound footer does not show, while the inputs can still repair it.
-func (w *Worker) checkPages(ctx context.Context, t *ownedTenant, now time.Time, id block.ID, b *block.Block) error {
+func (w *maintenanceWorker) checkPages(ctx context.Context, t *ownedTenant, now time.Time, id block.ID, b *block.Block) error {
 	if c, ok := t.pageChecks[id]; ok {
 		return c.damage
 	}

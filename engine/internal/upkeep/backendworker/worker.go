@@ -4,16 +4,12 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
-	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
-	"github.com/google/uuid"
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/ringctl/ringctl/engine/internal/bucket"
@@ -23,7 +19,6 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/storage/catalog"
 	"github.com/ringctl/ringctl/engine/internal/storage/tracemarks"
 	"github.com/ringctl/ringctl/engine/internal/upkeep/compactor"
-	"github.com/ringctl/ringctl/internal/support/slowlock"
 )
 
 // Owner decides which jobs this worker runs, given the job's position in the ring.
@@ -43,8 +38,6 @@ type Config struct {
 	// Merges is the number of concurrent merges, apart from a few small ones. They may belong to one window.
 	// Default 1.
 	Merges int
-	// Team lets this worker give jobs to other workers while it is behind. Nil: it runs all its jobs itself.
-	Team Team
 	// Compaction configures all tenants.
 	Compaction compactor.Config
 	// Tenant returns the configuration of one tenant, based on that of all, and whether
@@ -86,103 +79,37 @@ func (c *Config) setDefaults() {
 	}
 }
 
-// Worker maintains a bucket. Run it once.
+// Worker maintains a bucket. Run it once. It has one part for each of its jobs.
 type Worker struct {
-	id    string // names its renewal
-	cfg   Config
-	b     bucket.Bucket
-	owner Owner
-	log   *slog.Logger
-	m     *metrics
-
-	mu         sync.Mutex // guards all below; not held during bucket operations
-	blocks     map[string]*catalog.TenantBlocks
-	running    []runningJob
-	occupied   int                    // merge loops that run a large job
-	failed     map[uint32]*failedJob  // jobs that failed, by hash
-	unreadable map[block.ID]time.Time // blocks that a merge could not read or hold, until they are tried again
-	evicted    map[block.ID]bool      // blocks that are about to be removed to free space
-	evictions  chan struct{}
-	cutShort   map[string]earlyRemoval // by tenant
-	unplanned  []string                // sorted tenants that may have a job; see [Worker.next]
-	last       string                  // tenant of the last merge
-	changed    chan struct{}           // closed and replaced after each scan and job
-
-	offers  chan offer                // idle merge loops receive from it
-	isSmall func(*compactor.Job) bool // tests replace it
-
-	tracesMu sync.Mutex
-	traces   map[string][]traceGroup // by tenant, once its index was read
-
-	scanMu        slowlock.Mutex
-	scanner       *catalog.Scanner
-	listed        time.Time // start of the last listing of all blocks
-	cost          catalog.ListCost
-	searched      time.Time // start of the last listing of all or of the recent blocks
-	announcements *catalog.Announcements
-
-	// dirty holds the blocks that are known to have deleted traces, by tenant. It belongs to ApplyMarks.
-	dirty map[string]map[block.ID]bool
-	// refusalsExpired is when the refusals of each tenant were last listed. It belongs to ApplyMarks.
-	refusalsExpired map[string]time.Time
-
-	summaries     map[string]*summaryState // by tenant; belongs to summarize
-	minSummarized int64
-
-	pinning slowlock.Mutex // held while spans are added to a pin
-
-	lastCycle atomic.Pointer[cycleOutcome]
-	lastMerge atomic.Pointer[time.Time] // when the latest merge began
-
-	clockAhead atomic.Bool // see checkClock
-	clockMu    sync.Mutex  // held during a comparison
-	clock      clockCheck
-
-	owned map[string]*ownedTenant // belongs to the maintenance loop
-	space spaceState
-
-	renewal renewalState
-}
-
-// failedJob delays the next attempt of a failed job.
-type failedJob struct {
-	failures int
-	until    time.Time
+	*workplace
+	*mergeWorker
+	*marksWorker
+	*indexWorker
+	*summaryWorker
+	*maintenanceWorker
 }
 
 // New returns a Worker. reg may be nil.
 func New(cfg Config, b bucket.Bucket, owner Owner, log *slog.Logger, reg prometheus.Registerer) (*Worker, error) {
 	cfg.setDefaults()
-	w := &Worker{cfg: cfg, b: b, owner: owner, log: log, blocks: map[string]*catalog.TenantBlocks{},
-		offers: make(chan offer), failed: map[uint32]*failedJob{}, unreadable: map[block.ID]time.Time{},
-		changed: make(chan struct{}), scanner: catalog.NewScanner(b), owned: map[string]*ownedTenant{},
-		traces: map[string][]traceGroup{}, dirty: map[string]map[block.ID]bool{}}
-	w.id, w.cutShort, w.evictions = uuid.NewString(), map[string]earlyRemoval{}, make(chan struct{}, 1)
-	w.refusalsExpired = map[string]time.Time{}
-	w.space.spared = map[block.ID]time.Time{}
-	w.minSummarized, w.isSmall = minSummarized, (*compactor.Job).IsSmall
-	w.announcements = catalog.NewAnnouncements(w.scanner)
-	var err error
-	if w.m, err = newMetrics(reg); err != nil {
+	m, err := newMetrics(reg)
+	if err != nil {
 		return nil, fmt.Errorf("open backend worker: %w", err)
 	}
-	return w, nil
-}
+	p := &workplace{cfg: cfg, b: b, owner: owner, log: log, m: m}
+	p.blocks = map[string]*catalog.TenantBlocks{}
+	p.changed = make(chan struct{})
+	p.scanner = catalog.NewScanner(b)
+	p.announcements = catalog.NewAnnouncements(p.scanner)
 
-// readerDelay returns the time after which every reader has noticed a change: an
-// index is used until it is stale, and its content until the next poll.
-func (w *Worker) readerDelay() time.Duration { return w.cfg.Stale + 2*w.cfg.Poll }
-
-// tenantConfig returns the configuration of one tenant and whether its blocks are
-// merged. Its Delay is never shorter than readerDelay.
-func (w *Worker) tenantConfig(tenantID string) (compactor.Config, bool) {
-	c, merge := w.cfg.Compaction, true
-	if w.cfg.Tenant != nil {
-		c, merge = w.cfg.Tenant(tenantID, c)
+	w := &Worker{workplace: p, mergeWorker: newMergeWorker(p)}
+	w.marksWorker = &marksWorker{
+		workplace: p, merges: w.mergeWorker, dirty: map[string]map[block.ID]bool{}, refusalsExpired: map[string]time.Time{},
 	}
-	c = c.WithDefaults()
-	c.Delay = max(c.Delay, w.readerDelay())
-	return c, merge
+	w.indexWorker = &indexWorker{workplace: p, traces: map[string][]traceGroup{}}
+	w.summaryWorker = &summaryWorker{workplace: p, merges: w.mergeWorker, minSummarized: minSummarized}
+	w.maintenanceWorker = newMaintenanceWorker(p, w.mergeWorker, w.marksWorker, w.indexWorker)
+	return w, nil
 }
 
 // Run works until ctx ends. Failures are logged, counted and retried; the only
@@ -200,9 +127,6 @@ func (w *Worker) Run(ctx context.Context) error {
 	var wg sync.WaitGroup
 	for range w.cfg.Merges {
 		wg.Go(func() { w.mergeLoop(ctx) })
-	}
-	if w.cfg.Team != nil {
-		wg.Go(func() { w.shareLoop(ctx) })
 	}
 	wg.Go(func() { w.traceLoop(ctx) })
 	wg.Go(func() { w.summaryLoop(ctx) })
@@ -233,70 +157,4 @@ func (w *Worker) clearScratch() error {
 		}
 	}
 	return err
-}
-
-// scan lists the blocks of all tenants.
-func (w *Worker) scan(ctx context.Context) error {
-	w.scanMu.Lock()
-	defer w.scanMu.Unlock()
-	held, err := w.list(ctx)
-	if err != nil {
-		return err
-	}
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.blocks, w.unplanned = held, slices.Sorted(maps.Keys(held))
-	w.wakeMerges()
-	return nil
-}
-
-// scanTenants lists the blocks of some tenants, and returns the errors by tenant.
-func (w *Worker) scanTenants(ctx context.Context, tenants ...string) map[string]error {
-	w.scanMu.Lock()
-	defer w.scanMu.Unlock()
-	held, failed := w.scanner.ScanTenants(ctx, tenants)
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	for _, id := range tenants {
-		if held[id] != nil {
-			w.blocks[id] = held[id]
-			if at, found := slices.BinarySearch(w.unplanned, id); !found {
-				w.unplanned = slices.Insert(w.unplanned, at, id)
-			}
-		} else if failed[id] == nil {
-			delete(w.blocks, id)
-		}
-	}
-	w.wakeMerges()
-	return failed
-}
-
-// wakeMerges makes idle merge loops look for jobs again. The caller holds mu.
-func (w *Worker) wakeMerges() {
-	close(w.changed)
-	w.changed = make(chan struct{})
-}
-
-// nextChange returns a channel that the next call of wakeMerges closes.
-func (w *Worker) nextChange() <-chan struct{} {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return w.changed
-}
-
-// tenants returns the tenants of the last scan, sorted.
-func (w *Worker) tenants() []string {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return slices.Sorted(maps.Keys(w.blocks))
-}
-
-// tenantBlocks returns the blocks that the last scan found for a tenant.
-func (w *Worker) tenantBlocks(tenantID string) *catalog.TenantBlocks {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if h := w.blocks[tenantID]; h != nil {
-		return h
-	}
-	return new(catalog.TenantBlocks)
 }
