@@ -195,8 +195,7 @@ func TestKubernetesLease(t *testing.T) {
 		t.Skip("requires a Kubernetes cluster and RINGCTL_TEST_KUBE; see .ci/run")
 	}
 	kubectl(t, nil, "create", "namespace", "leases")
-	var k kube.Kubectl
-	defer k.Close()
+	var k kube.Kubeconfig
 	c := k.Open(kube.Target{Namespace: "leases"})
 	const want = "abcdefgh"
 	var callers sync.WaitGroup

@@ -38,7 +38,6 @@ func Run(ctx context.Context, env Env) int {
 	stdout, stderr := cli.NewStream(env.Stdout, cancel), cli.NewStream(env.Stderr, cancel)
 	env.Stdout, env.Stderr = stdout, stderr
 	f := cli.NewFactory(env)
-	defer f.Close()
 	root := newRootCommand(f)
 	root.SetArgs(env.Args)
 	root.SetIn(env.Stdin)

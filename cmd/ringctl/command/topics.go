@@ -30,7 +30,7 @@ func topics(isPlugin bool) []topic {
 		name: "connecting", short: "Reach a cluster by gossip, Kubernetes, HTTP, etcd or Consul",
 		text: `Tell ringctl where the rings are with one of these flags:
 
-  ringctl --kube tempo status                          a Kubernetes namespace, through your kubectl
+  ringctl --kube tempo status                          a Kubernetes namespace, through your kubeconfig
   ringctl --seeds 10.0.0.5:7946 --label prod status    the gossip port of any node, and the cluster label
   ringctl --http http://10.0.0.5:3200 status           the HTTP port of a node; read-only
   ringctl --etcd etcd-0:2379 status                    rings in etcd; --consul for Consul

@@ -25,10 +25,10 @@ const listInterval = 5 * time.Second
 
 // Cluster is the gossip cluster in a namespace.
 type Cluster struct {
-	kubectl *Kubectl
-	pods    kubeapi.List[pod]
-	sets    kubeapi.List[statefulSet]
-	secrets clusterSecrets
+	kubeconfig *Kubeconfig
+	pods       kubeapi.List[pod]
+	sets       kubeapi.List[statefulSet]
+	secrets    clusterSecrets
 
 	mu     sync.Mutex
 	target Target
@@ -62,20 +62,17 @@ func (c *Cluster) Pods() []model.Pod {
 }
 
 // connect returns the client of the API server. From then on, the namespace is known and does not change.
-func (c *Cluster) connect() (_ *kubeapi.Client, err error) {
+func (c *Cluster) connect() (*kubeapi.Client, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	s, err := c.kubeconfig.server(c.target.Context)
+	if err != nil {
+		return nil, err
+	}
 	if c.target.Namespace == "" {
-		c.target.Namespace, err = c.kubectl.namespace(c.target.Context)
+		c.target.Namespace = s.namespace
 	}
-	if err != nil {
-		return nil, err
-	}
-	p, err := c.kubectl.proxy(c.target.Context)
-	if err != nil {
-		return nil, err
-	}
-	return p.api, nil
+	return s.api, nil
 }
 
 // list returns the pods. The list is at most as old as maxAge.
@@ -133,16 +130,11 @@ func (c *Cluster) Dial(ctx context.Context, addr string) (net.Conn, error) {
 	case p.Status.Phase != "Running":
 		return nil, fmt.Errorf("pod %s is %s: %w", p.Metadata.Name, strings.ToLower(p.Status.Phase), syscall.ECONNREFUSED)
 	}
-	kubectl, err := c.kubectl.proxy(c.target.Context)
+	server, err := c.kubeconfig.server(c.target.Context)
 	if err != nil {
 		return nil, err
 	}
-	var conn net.Conn
-	if kubectl.indirect != nil && kubectl.indirect() {
-		conn, err = c.kubectl.portForward(ctx, c.target, p.Metadata.Name, port)
-	} else {
-		conn, err = forward(ctx, kubectl, c.path("/"+p.Metadata.Name+"/portforward"), port)
-	}
+	conn, err := forward(ctx, server, c.path("/"+p.Metadata.Name+"/portforward"), port)
 	if err != nil {
 		return nil, fmt.Errorf("forward a connection to port %s of pod %s: %w", port, p.Metadata.Name, err)
 	}
@@ -193,11 +185,11 @@ func (c *Cluster) Log(ctx context.Context, name string, lines int, previous bool
 			}
 		}
 	}
-	p, err := c.kubectl.proxy(c.target.Context)
+	api, err := c.connect()
 	if err != nil {
 		return nil, err
 	}
-	_, body, err := p.api.Do(ctx, http.MethodGet, c.path("/"+url.PathEscape(name)+"/log?"+query.Encode()), nil)
+	_, body, err := api.Do(ctx, http.MethodGet, c.path("/"+url.PathEscape(name)+"/log?"+query.Encode()), nil)
 	if err != nil {
 		return nil, fmt.Errorf("read the log of pod %s: %w", name, err)
 	}

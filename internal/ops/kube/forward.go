@@ -1,13 +1,13 @@
 package kube
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"net"
 	"net/http"
+	"net/http/httptrace"
 	"strings"
 	"syscall"
 	"time"
@@ -26,34 +26,31 @@ const (
 	tunnelProtocol = "SPDY/3.1+" + forwardProtocol
 )
 
-// upgrade turns a connection to the Kubernetes API into one that carries SPDY.
-type upgrade func(ctx context.Context, raw net.Conn, path string) (net.Conn, error)
+// upgrade opens a connection to a URL of the Kubernetes API that carries SPDY.
+type upgrade func(ctx context.Context, client *http.Client, url string) (net.Conn, error)
 
 // forward opens a connection to a port of a pod. It tries plain SPDY first, which every version of Kubernetes speaks,
 // and then a WebSocket, because many gateways pass no other upgrade.
-func forward(ctx context.Context, p *proxy, path, port string) (net.Conn, error) {
-	c, plainErr := forwardBy(ctx, p, upgradeToSPDY, path, port)
+func forward(ctx context.Context, s *apiServer, path, port string) (net.Conn, error) {
+	c, plainErr := forwardBy(ctx, s, upgradeToSPDY, path, port)
 	if plainErr == nil || ctx.Err() != nil {
 		return c, plainErr
 	}
-	c, err := forwardBy(ctx, p, upgradeToWebSocket, path, port)
+	c, err := forwardBy(ctx, s, upgradeToWebSocket, path, port)
 	if err != nil && err.Error() != plainErr.Error() {
 		return nil, fmt.Errorf("%w; by WebSocket: %w", plainErr, err)
 	}
 	return c, err
 }
 
-func forwardBy(ctx context.Context, p *proxy, to upgrade, path, port string) (net.Conn, error) {
-	raw, err := p.dial(ctx)
+func forwardBy(ctx context.Context, s *apiServer, to upgrade, path, port string) (net.Conn, error) {
+	raw, err := to(ctx, s.upgrades, s.api.URL+path)
 	if err != nil {
 		return nil, err
 	}
 	stop := context.AfterFunc(ctx, func() { raw.Close() })
 	defer stop()
-	c, err := to(ctx, raw, path)
-	if err == nil {
-		c, err = openStreams(c, port)
-	}
+	c, err := openStreams(raw, port)
 	if err != nil {
 		raw.Close()
 		return nil, errors.Join(ctx.Err(), err)
@@ -61,31 +58,27 @@ func forwardBy(ctx context.Context, p *proxy, to upgrade, path, port string) (ne
 	return c, nil
 }
 
-func upgradeToSPDY(ctx context.Context, raw net.Conn, path string) (net.Conn, error) {
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://localhost"+path, http.NoBody)
+func upgradeToSPDY(ctx context.Context, client *http.Client, url string) (net.Conn, error) {
+	var raw net.Conn
+	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(c httptrace.GotConnInfo) { raw = c.Conn }})
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, url, http.NoBody)
 	if err != nil {
 		return nil, err
 	}
 	req.Header = http.Header{"Connection": {"Upgrade"}, "Upgrade": {"SPDY/3.1"}, "X-Stream-Protocol-Version": {forwardProtocol}}
-	if err := req.Write(raw); err != nil {
-		return nil, err
-	}
-	buffered := bufio.NewReader(raw)
-	resp, err := http.ReadResponse(buffered, req)
+	resp, err := client.Do(req)
 	if err != nil {
 		return nil, err
 	}
 	if resp.StatusCode != http.StatusSwitchingProtocols {
+		defer resp.Body.Close()
 		return nil, refusal(resp)
 	}
-	return bufferedConn{raw, buffered}, nil
+	return bufferedConn{raw, resp.Body}, nil
 }
 
-func upgradeToWebSocket(ctx context.Context, raw net.Conn, path string) (net.Conn, error) {
-	dial := func(context.Context, string, string) (net.Conn, error) { return raw, nil }
-	client := &http.Client{Transport: &http.Transport{DialContext: dial},
-		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
-	socket, resp, err := websocket.Dial(ctx, "ws://localhost"+path,
+func upgradeToWebSocket(ctx context.Context, client *http.Client, url string) (net.Conn, error) {
+	socket, resp, err := websocket.Dial(ctx, url,
 		&websocket.DialOptions{HTTPClient: client, Subprotocols: []string{tunnelProtocol}})
 	switch {
 	case err != nil && resp != nil && resp.StatusCode != http.StatusSwitchingProtocols:
@@ -146,7 +139,7 @@ func openStreams(raw net.Conn, port string) (net.Conn, error) {
 // bufferedConn reads what was buffered with the HTTP response first.
 type bufferedConn struct {
 	net.Conn
-	r *bufio.Reader
+	r io.Reader
 }
 
 func (c bufferedConn) Read(b []byte) (int, error) { return c.r.Read(b) }

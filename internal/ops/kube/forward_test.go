@@ -7,40 +7,33 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"os"
-	"path/filepath"
+	"net/http/httptest"
 	"strings"
 	"syscall"
 	"testing"
 
 	"github.com/coder/websocket"
+	"k8s.io/client-go/rest"
+
+	"github.com/ringctl/ringctl/internal/support/kubeapi"
 )
 
-// behindGateway returns a proxy to an API server whose gateway refuses SPDY, and passes WebSockets to a handler.
-func behindGateway(t *testing.T, handler http.HandlerFunc) *proxy {
+// behindGateway returns an API server whose gateway refuses SPDY, and passes WebSockets to a handler.
+func behindGateway(t *testing.T, handler http.HandlerFunc) *apiServer {
 	t.Helper()
-	dir, err := os.MkdirTemp("", "") //nolint:usetesting // the path of a socket must be short
-	if err != nil {
-		t.Fatal(err)
-	}
-	p := &proxy{socket: filepath.Join(dir, "s")}
-	l, err := net.Listen("unix", p.socket)
-	if err != nil {
-		t.Fatal(err)
-	}
-	server := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Header.Get("Upgrade") != "websocket" {
 			http.Error(w, `{"kind":"Status","message":"no such upgrade"}`, http.StatusBadRequest)
 			return
 		}
 		handler(w, r)
-	})}
-	go func() { _ = server.Serve(l) }()
-	t.Cleanup(func() {
-		server.Close()
-		_ = os.RemoveAll(dir)
-	})
-	return p
+	}))
+	t.Cleanup(server.Close)
+	upgrades, err := clientFor(&rest.Config{Host: server.URL})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return &apiServer{api: &kubeapi.Client{URL: server.URL}, upgrades: upgrades}
 }
 
 // tunnelToEcho accepts WebSockets of some protocols, and forwards port 7946 to a server that repeats its input.

@@ -17,7 +17,7 @@ import (
 // ServiceAccount is the directory in which Kubernetes mounts the credentials of a pod.
 const ServiceAccount = kubeapi.ServiceAccount
 
-// Inside is a [Cluster] for a process that runs in a pod of the same namespace. It needs no kubectl: it calls the API
+// Inside is a [Cluster] for a process that runs in a pod of the same namespace. It calls the API
 // server with the pod's service account, and connects to other pods directly.
 type Inside struct {
 	*Cluster
@@ -31,8 +31,8 @@ func OpenInside(server, dir, selector string) (*Inside, error) {
 	if err != nil {
 		return nil, err
 	}
-	running := &Kubectl{proxies: map[string]*proxy{"": {api: api}}} // this proxy never ends, so kubectl never starts
-	return &Inside{running.Open(Target{Namespace: namespace, Selector: selector}), api}, nil
+	own := &Kubeconfig{servers: map[string]*apiServer{"": {api: api}}}
+	return &Inside{own.Open(Target{Namespace: namespace, Selector: selector}), api}, nil
 }
 
 // Watch spares the listing of pods and StatefulSets while they do not change, until ctx ends. It calls changed when a

@@ -2,6 +2,7 @@ package kube
 
 import (
 	"bufio"
+	"crypto/tls"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
@@ -9,6 +10,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"slices"
@@ -21,40 +23,22 @@ import (
 	"github.com/moby/spdystream"
 )
 
-// apiEnv makes the test binary act as kubectl. It holds the address that forwarded connections reach.
-const apiEnv = "RINGCTL_TEST_KUBECTL"
+// kubeconfig has the contexts of a user, whose server is behind a gateway that selects it by a path.
+const kubeconfig = `
+apiVersion: v1
+kind: Config
+current-context: work
+contexts:
+- {name: work, context: {cluster: test, user: me, namespace: tempod}}
+clusters:
+- {name: test, cluster: {server: "%s/k8s/test/", insecure-skip-tls-verify: true}}
+users:
+- {name: me, user: {token: my-token}}
+`
 
-func TestMain(m *testing.M) {
-	if target := os.Getenv(apiEnv); target != "" {
-		if err := actAsKubectl(target); err != nil {
-			fmt.Fprintln(os.Stderr, err)
-			os.Exit(1)
-		}
-		return
-	}
-	os.Exit(m.Run())
-}
-
-// actAsKubectl is `kubectl proxy` with a Kubernetes API behind it that knows one namespace.
-func actAsKubectl(target string) error {
-	socket := ""
-	for _, arg := range os.Args[1:] {
-		if arg == "--context=missing" {
-			return errors.New(`error: context "missing" does not exist`)
-		}
-		if path, ok := strings.CutPrefix(arg, "--unix-socket="); ok {
-			socket = path
-		}
-	}
-	if socket == "" { // config view
-		fmt.Print("current")
-		return nil
-	}
-	l, err := net.Listen("unix", socket)
-	if err != nil {
-		return err
-	}
-	fmt.Println("Starting to serve on", socket)
+// serveAPI makes a Kubernetes API the current one, whose forwarded connections reach an address. It speaks HTTP/2 too.
+func serveAPI(t *testing.T, target string) {
+	t.Helper()
 	pods := "/api/v1/namespaces/{namespace}/pods"
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET "+pods, func(w http.ResponseWriter, r *http.Request) {
@@ -82,7 +66,21 @@ func actAsKubectl(target string) error {
 		}
 	})
 	serveLeases(mux)
-	return http.Serve(l, mux) //nolint:gosec // ends with the test
+	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Header.Get("Authorization") != "Bearer my-token" {
+			http.Error(w, "no token", http.StatusUnauthorized)
+			return
+		}
+		http.StripPrefix("/k8s/test", mux).ServeHTTP(w, r)
+	}))
+	server.TLS = &tls.Config{NextProtos: []string{"h2", "http/1.1"}}
+	server.StartTLS()
+	t.Cleanup(server.Close)
+	file := filepath.Join(t.TempDir(), "kubeconfig")
+	if err := os.WriteFile(file, fmt.Appendf(nil, kubeconfig, server.URL), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("KUBECONFIG", file)
 }
 
 // serveForward is the side of the kubelet: a stream for errors and one for data.
@@ -140,14 +138,12 @@ func open(t *testing.T, target string) *Cluster {
 			}()
 		}
 	}()
-	t.Setenv(apiEnv, l.Addr().String())
-	k := &Kubectl{Path: os.Args[0]}
-	t.Cleanup(k.Close)
+	serveAPI(t, l.Addr().String())
 	parsed, err := ParseTarget(target)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return k.Open(parsed)
+	return new(Kubeconfig).Open(parsed)
 }
 
 // TestSeeds finds the gossip nodes of every chart.
@@ -177,8 +173,14 @@ func TestContext(t *testing.T) {
 	if _, err := open(t, "missing/tempo").Seeds(t.Context()); err == nil || !strings.Contains(err.Error(), `context "missing" does not exist`) {
 		t.Errorf("missing context: %v", err)
 	}
-	if _, err := (&Kubectl{Path: "no-such-kubectl"}).Open(Target{Namespace: "a"}).Seeds(t.Context()); err == nil || !strings.Contains(err.Error(), "not installed") {
-		t.Errorf("without kubectl: %v", err)
+	current := new(Kubeconfig).Open(Target{})
+	if _, err := current.Seeds(t.Context()); err != nil || current.Name() != "tempod" {
+		t.Errorf("got the namespace %q and %v, want the current one", current.Name(), err)
+	}
+	t.Setenv("KUBECONFIG", filepath.Join(t.TempDir(), "missing"))
+	t.Setenv("KUBERNETES_SERVICE_HOST", "") // the test may run in a pod
+	if _, err := new(Kubeconfig).Open(Target{Namespace: "a"}).Seeds(t.Context()); !errors.Is(err, errNoKubeconfig) {
+		t.Errorf("without a kubeconfig: %v", err)
 	}
 	if _, err := ParseTarget("prod/"); err == nil {
 		t.Error("an empty namespace is accepted")

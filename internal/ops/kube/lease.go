@@ -11,6 +11,7 @@ import (
 	"slices"
 
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/support/kubeapi"
 )
 
 const (
@@ -110,13 +111,13 @@ func (c *Cluster) update(ctx context.Context, v storedValue, update func([]byte)
 	if _, err := c.list(ctx, listInterval); err != nil { // finds the namespace
 		return err
 	}
-	p, err := c.kubectl.proxy(c.target.Context)
+	api, err := c.connect()
 	if err != nil {
 		return err
 	}
 	leases := "/apis/coordination.k8s.io/v1/namespaces/" + url.PathEscape(c.target.Namespace) + "/leases"
 	for range leaseTries {
-		if code, err := v.update(ctx, p, leases, update); code != http.StatusConflict {
+		if code, err := v.update(ctx, api, leases, update); code != http.StatusConflict {
 			return err
 		}
 	}
@@ -124,12 +125,12 @@ func (c *Cluster) update(ctx context.Context, v storedValue, update func([]byte)
 }
 
 // update makes one attempt and returns the status of its last request.
-func (v storedValue) update(ctx context.Context, p *proxy, leases string,
+func (v storedValue) update(ctx context.Context, api *kubeapi.Client, leases string,
 	update func([]byte) ([]byte, error)) (int, error) {
 	l := leaseObject{APIVersion: "coordination.k8s.io/v1", Kind: "Lease"}
 	l.Metadata.Name = v.lease
 	method, path := http.MethodPut, leases+"/"+v.lease
-	code, body, err := p.api.Do(ctx, http.MethodGet, path, nil)
+	code, body, err := api.Do(ctx, http.MethodGet, path, nil)
 	if code == http.StatusNotFound {
 		method, path, err = http.MethodPost, leases, nil
 	} else if err == nil {
@@ -149,6 +150,6 @@ func (v storedValue) update(ctx context.Context, p *proxy, leases string,
 	if body, err = json.Marshal(l); err != nil {
 		return code, err
 	}
-	code, _, err = p.api.Do(ctx, method, path, body)
+	code, _, err = api.Do(ctx, method, path, body)
 	return code, err
 }

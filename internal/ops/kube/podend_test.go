@@ -18,7 +18,7 @@ func clusterAt(t *testing.T, handler http.HandlerFunc) *Cluster {
 	server := httptest.NewServer(handler)
 	t.Cleanup(server.Close)
 	api := &kubeapi.Client{URL: server.URL, HTTP: server.Client()}
-	return (&Kubectl{proxies: map[string]*proxy{"": {api: api}}}).Open(Target{Namespace: "traces"})
+	return (&Kubeconfig{servers: map[string]*apiServer{"": {api: api}}}).Open(Target{Namespace: "traces"})
 }
 
 func TestPodEnd(t *testing.T) {
@@ -28,17 +28,17 @@ func TestPodEnd(t *testing.T) {
 			kind, uid, status)
 	}
 	const runs, killed = `"state": {}`, `"state": {"terminated": {"exitCode": 137}}`
-	running := event("MODIFIED", "first", runs)
+	own := event("MODIFIED", "first", runs)
 	for history, want := range map[string]string{
-		running + event("MODIFIED", "first", `"state": {"terminated": {}}`): "exit code 0",
-		running + event("DELETED", "first", killed):                         "exit code 137",
-		running + event("DELETED", "first", runs):                           "its pod was deleted before",
+		own + event("MODIFIED", "first", `"state": {"terminated": {}}`): "exit code 0",
+		own + event("DELETED", "first", killed):                         "exit code 137",
+		own + event("DELETED", "first", runs):                           "its pod was deleted before",
 		event("ADDED", "second", `"state": {"terminated": {}}`): "its pod was replaced before ringctl " +
 			"could read the exit code",
 		event("MODIFIED", "first", `"restartCount": 1, `+runs):             "its container restarted",
 		`{"type": "ERROR", "object": {"code": 410, "message": "too old"}}`: "its exit code was missed",
 		`{"type": "ERROR", "object": {"code": 500}}`:                       "error",
-		running: "error",
+		own: "error",
 	} {
 		c := clusterAt(t, func(w http.ResponseWriter, r *http.Request) {
 			if r.URL.RawQuery == "fieldSelector=metadata.name%3Da-0&resourceVersion=7&watch=1" {

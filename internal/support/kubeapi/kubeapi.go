@@ -1,5 +1,5 @@
 // Package kubeapi calls the API server of Kubernetes, for ringctl and for tempod. docs/decisions/0022-kubernetes.md
-// explains why it is not client-go.
+// explains why it is no typed client of client-go.
 package kubeapi
 
 import (

@@ -155,9 +155,9 @@ func (c *Connection) Platform() (client.Platform, error) {
 			return nil, UsageError("%w", err)
 		}
 		t.Selector = selector
-		return c.env.kubectl.Open(t), nil
+		return c.env.kubeconfig.Open(t), nil
 	case c.env.Plugin && c.ContextName == "" && len(c.Selected()) == 0:
-		return c.env.kubectl.Open(kube.Target{Selector: selector}), nil
+		return c.env.kubeconfig.Open(kube.Target{Selector: selector}), nil
 	case slices.Contains(c.Given, "--kube-selector"):
 		return nil, UsageError("--kube-selector requires --kube")
 	}

@@ -62,7 +62,7 @@ func (c *Connection) AddFlags(f *pflag.FlagSet) {
 	f.StringSliceVar(&c.kvPrefixes, "kv-prefix", nil,
 		"`prefixes` of the rings in etcd or Consul (default: the usual prefixes of the products and their Helm charts)")
 	f.StringVar(&c.Kube, "kube", "",
-		"Kubernetes `[CONTEXT/]NAMESPACE` of the cluster; ringctl reaches its pods with your kubectl")
+		"Kubernetes `[CONTEXT/]NAMESPACE` of the cluster; ringctl reaches its pods with your kubeconfig")
 	f.StringVar(&c.KubeSelector, "kube-selector", "", "`label` selector of the pods, for namespaces with several clusters")
 	if c.env.Plugin {
 		f.StringVarP(&c.Kube, "namespace", "n", "", "like --kube")

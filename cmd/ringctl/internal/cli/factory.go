@@ -41,7 +41,7 @@ type Env struct {
 	// Plugin is true if kubectl runs ringctl as its plugin.
 	Plugin bool
 
-	kubectl *kube.Kubectl // shared by all connections of a run
+	kubeconfig *kube.Kubeconfig // shared by all connections of a run
 }
 
 // Factory holds what all commands share.
@@ -52,7 +52,7 @@ type Factory struct {
 	Cluster *Connection
 }
 
-// NewFactory returns the factory of one run, which the caller must close.
+// NewFactory returns the factory of one run.
 func NewFactory(env Env) *Factory {
 	if env.Now == nil {
 		env.Now = time.Now
@@ -60,18 +60,15 @@ func NewFactory(env Env) *Factory {
 	if env.Getenv == nil {
 		env.Getenv = os.Getenv
 	}
-	if env.kubectl == nil {
-		env.kubectl = &kube.Kubectl{}
+	if env.kubeconfig == nil {
+		env.kubeconfig = &kube.Kubeconfig{}
 	}
 	f := &Factory{Env: env, Dirs: settings.FindDirs(env.Getenv), Out: &Printer{env: env}}
 	f.Cluster = &Connection{env: env, dirs: f.Dirs, out: f.Out}
 	return f
 }
 
-// Close ends the connections to Kubernetes.
-func (f *Factory) Close() { f.Env.kubectl.Close() }
-
-// ForContext returns a quiet factory for a saved cluster, to which no flag applies. It is closed together with f.
+// ForContext returns a quiet factory for a saved cluster, to which no flag applies.
 func (f *Factory) ForContext(name string) (*Factory, error) {
 	other := NewFactory(f.Env)
 	other.Out.Quiet = true
