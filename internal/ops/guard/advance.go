@@ -25,7 +25,8 @@ const (
 // The guard stops such a pod itself, because the one that has asked may not ask again: the StatefulSet controller backs
 // off for up to 17 minutes, and does not retry at all while an earlier pod is not ready.
 func (g *Guard) advance(ctx context.Context, s *scene) error {
-	units, stuck := s.units(), new(sync.Map)
+	units := s.units()
+	stuck := new(sync.Map)
 	batch := g.schedule(ctx, s, units)
 	var restarts errgroup.Group
 	restarts.SetLimit(parallelPasses)
@@ -81,29 +82,15 @@ func (g *Guard) due(u *unit) bool {
 // schedule chooses the next batch of outdated pods, and returns their names. Both replicas choose the same, and the
 // leases settle a conflict if they do not.
 func (g *Guard) schedule(ctx context.Context, s *scene, units []*unit) string {
-	unready, own := "", s.ownSets()
-	for _, pod := range s.known() {
-		if set := s.sets[pod.Set]; own[pod.Set] && set.Manual && s.wants(pod) {
-			if !set.Ready || set.Lagging {
-				unready = cmp.Or(unready, "the pods of StatefulSet "+pod.Set)
-			}
-			if pod.Terminating || pod.Unready || !pod.Running || s.onProbation(pod) {
-				unready = "pod " + pod.Name
-			}
-		}
-	}
 	var pods []*stop.Pod
 	for _, u := range units {
-		// The controller has chosen the pod, with its rules for availability. Only its next attempt is brought forward.
-		_, asked := g.asked.Load(u.pod.UID)
-		set := s.sets[u.pod.Set]
-		if asked && u.Want == stop.Restart && !set.Manual && set.Ready && !set.Lagging && g.handsOver() {
+		if g.repeatsForController(s, u) {
 			u.By = stop.Caller
 		}
 		pods = append(pods, &u.Pod)
 	}
 	var names []string
-	for _, p := range stop.Schedule(pods, unready, s.refuses) {
+	for _, p := range stop.Schedule(pods, s.unready(), s.refuses) {
 		names = append(names, p.Name)
 	}
 	waits := func(u *unit) bool { return u.Want == stop.Restart && u.By == stop.Caller && u.Behind+u.Obstacle != "" }
@@ -111,6 +98,34 @@ func (g *Guard) schedule(ctx context.Context, s *scene, units []*unit) string {
 		g.record.rollout(ctx, units[i].pod, rolloutWaits, "it is outdated, but "+cmp.Or(units[i].Obstacle, units[i].Behind))
 	}
 	return model.JoinSome(names)
+}
+
+// repeatsForController reports whether the guard stops a pod whose deletion it has refused. The controller has chosen
+// the pod, with its rules for availability. Only its next attempt is brought forward.
+func (g *Guard) repeatsForController(s *scene, u *unit) bool {
+	if _, asked := g.asked.Load(u.pod.UID); !asked || u.Want != stop.Restart {
+		return false
+	}
+	set := s.sets[u.pod.Set]
+	wouldGoOn := !set.Manual && set.Ready && !set.Lagging
+	return wouldGoOn && g.handsOver()
+}
+
+// unready names a pod for which the next batch of a rollout must wait, or returns "".
+func (s *scene) unready() (name string) {
+	own := s.ownSets()
+	for _, pod := range s.known() {
+		set := s.sets[pod.Set]
+		if !own[pod.Set] || !set.Manual || !s.wants(pod) {
+			continue
+		}
+		if isOutOfService(pod) || s.onProbation(pod) {
+			name = "pod " + pod.Name
+		} else if !set.Ready || set.Lagging {
+			name = cmp.Or(name, "the pods of StatefulSet "+pod.Set)
+		}
+	}
+	return name
 }
 
 // refuses judges a batch with one more pod. No ring speaks for or against a pod that is in none, so each StatefulSet
@@ -138,13 +153,16 @@ func (s *scene) refuses(batch []*stop.Pod, p *stop.Pod) string {
 func (g *Guard) step(ctx context.Context, s *scene, u *unit, batch string, stuck *sync.Map) error {
 	ctx, cancel := context.WithDeadline(ctx, s.at.Add(stop.PassLimit))
 	defer cancel()
-	pass, text := *u, "it is outdated; this batch is "+batch
-	rolls := u.Want == stop.Restart && u.By == stop.Caller && s.sets[u.pod.Set].Manual && u.Process < stop.Stopping
+	pass := *u
+	text := "it is outdated; this batch is " + batch
+	isRestart := u.Want == stop.Restart && u.Process < stop.Stopping
+	rolls := isRestart && u.By == stop.Caller && s.sets[u.pod.Set].Manual
 	if rolls && g.cfg.Rollouts == Reporting {
 		if u.Behind == "" && u.Mode == stop.Active {
 			g.record.rollout(ctx, u.pod, wouldReplace, text)
 		}
-		pass.By, rolls = stop.Later, false
+		pass.By = stop.Later
+		rolls = false
 	}
 	if !g.cfg.Enforce {
 		return nil
@@ -160,17 +178,28 @@ func (g *Guard) step(ctx context.Context, s *scene, u *unit, batch string, stuck
 	case step.Action != stop.Stop:
 	case !rolls || exiting: // a PDB would wait forever for an instance that has shut down
 		err = g.cfg.Kubernetes.Delete(ctx, u.pod)
-	default:
-		if err := g.cfg.Kubernetes.Evict(ctx, u.pod); err != nil {
-			g.record.rollout(ctx, u.pod, rolloutWaits, err.Error())
-			return nil
-		}
-		g.record.rollout(ctx, u.pod, replaced, text+"; "+pauseHint)
+	case !g.evict(ctx, u, text):
+		return nil
 	}
-	// The forecast knows the refusals that our other stops cause, and no others.
-	unforeseen := d.Cause == Unsafe && d.ring != "" && len(s.views[0].Probes().Leases) == 0 && s.grants == g.grants.Load()
-	if (step.Stuck || unforeseen) && u.Mode == stop.Active {
+	if (step.Stuck || g.isUnforeseen(s, d)) && u.Mode == stop.Active {
 		stuck.Store(u.pod.UID, step.Waits)
 	}
 	return err
+}
+
+// evict replaces an outdated pod, and reports whether Kubernetes has allowed that.
+func (g *Guard) evict(ctx context.Context, u *unit, why string) bool {
+	if err := g.cfg.Kubernetes.Evict(ctx, u.pod); err != nil {
+		g.record.rollout(ctx, u.pod, rolloutWaits, err.Error())
+		return false
+	}
+	g.record.rollout(ctx, u.pod, replaced, why+"; "+pauseHint)
+	return true
+}
+
+// isUnforeseen reports whether a ring refuses a stop although no other stop is going on. The forecast knows the refusals
+// that the guard's other stops cause, and no others.
+func (g *Guard) isUnforeseen(s *scene, d Decision) bool {
+	isOnlyStop := len(s.views[0].Probes().Leases) == 0 && s.grants == g.grants.Load()
+	return d.Cause == Unsafe && d.ring != "" && isOnlyStop
 }

@@ -21,7 +21,8 @@ const Upgrade = -1
 // Preview returns the plan of the guard after some changes: by StatefulSet, its new replicas or [Upgrade]. Without
 // changes it returns the plan of the work in progress, or else that of an upgrade of the whole cluster.
 func Preview(ctx context.Context, ns Namespace, views []*model.Snapshot, changes map[string]int) (*Plan, error) {
-	cfg, stored := &Config{}, views[0].Guard()
+	cfg := &Config{}
+	stored := views[0].Guard()
 	for task, mode := range cfg.Tasks() {
 		if stored == nil || slices.Contains(stored.Enforces, task) {
 			*mode = Enforcing
@@ -41,7 +42,8 @@ func Preview(ctx context.Context, ns Namespace, views []*model.Snapshot, changes
 	if err != nil {
 		return nil, model.Fail(model.CodeNoView, "preview", "", "%w", err)
 	}
-	own, all := s.ownSets(), len(changes) == 0 && len(s.units()) == 0
+	own := s.ownSets()
+	all := len(changes) == 0 && len(s.units()) == 0
 	for name := range changes {
 		if _, exists := s.sets[name]; !exists {
 			return nil, model.NotFound("StatefulSet", name, slices.Sorted(maps.Keys(s.sets)))
@@ -74,7 +76,8 @@ func Pause(ctx context.Context, ns Namespace, by string) error {
 			g.PausedBy = by
 		}
 		if by == "" {
-			g.Unflushed, g.UnflushedReason = "", ""
+			g.Unflushed = ""
+			g.UnflushedReason = ""
 		}
 	})
 	switch {

@@ -103,121 +103,176 @@ func (r *rings) overrideText(pod string, final bool) string {
 	return "to stop it anyway, " + override + "; " + overrideCost
 }
 
-// decide settles what needs no ring first, so that an override works while the rings cannot be read.
-func (g *Guard) decide(ctx context.Context, e Eviction) (d Decision) {
+// subject has what Kubernetes says about the pod of a request.
+type subject struct {
+	pod   kube.PodState
+	found bool
+	// isUnwanted says that its StatefulSet was scaled down or deleted. isFinal says that the guard drains it for that.
+	isUnwanted, isFinal bool
+	mode                Mode // of the task to which the request belongs
+}
+
+// decideWithoutRings returns the decision on a request for which the rings do not matter. So an override works while
+// the rings cannot be read.
+func (p subject) decideWithoutRings(e Eviction) (_ Decision, decided bool) {
+	hasEnded := !p.pod.Running && !p.pod.Restarting
+	switch {
+	case !p.found:
+		return Decision{Cause: NoRing, Text: "it is not a pod of this cluster"}, true
+	case p.pod.Terminating || hasEnded:
+		return Decision{Cause: Dead, Text: "it is terminating or does not run"}, true
+	case e.Deletion && p.pod.Disrupted:
+		return Decision{Cause: Unwanted, Text: "Kubernetes removes it, as for a preemption or a lost node"}, true
+	case e.Deletion && p.isUnwanted && !p.isFinal: // a refusal would last forever, and block the StatefulSet
+		return Decision{Cause: Unwanted, Text: "its StatefulSet was deleted, or scaled down without --scale-downs"}, true
+	case !p.mode.on():
+		return Decision{Cause: NoRing, Text: "the guard checks only the deletions that a scale-down causes"}, true
+	case overridden(p.pod):
+		return Decision{Cause: Overridden, Text: "it has the annotation " + overrideAnnotation + "=" + overrideValue}, true
+	}
+	return Decision{}, false
+}
+
+// subjectOf reads the pod of a request into a scene, and its StatefulSet if that may matter.
+func (g *Guard) subjectOf(ctx context.Context, s *scene, e Eviction) (p subject, err error) {
+	s.pods, err = g.pods.get(ctx)
+	p.pod, p.found = s.pods[e.Pod]
+	drains := g.cfg.ScaleDowns == Enforcing || (e.Deletion && g.cfg.ScaleDowns.on())
+	isInSet := p.pod.Set != "" && !p.pod.Terminating
+	if isInSet && (e.Deletion || drains) {
+		s.sets, err = g.cfg.Kubernetes.StatefulSets(ctx, 0, p.pod.Set)
+		_, setExists := s.sets[p.pod.Set]
+		p.isUnwanted = !s.wants(p.pod)
+		p.isFinal = drains && setExists && p.isUnwanted
+	}
+	mayBeScaleDown := err != nil && g.cfg.ScaleDowns == Enforcing
+	p.mode = g.modeOf(e, p.isFinal || mayBeScaleDown)
+	return p, err
+}
+
+func (g *Guard) decide(ctx context.Context, e Eviction) Decision {
 	ctx, cancel := context.WithTimeoutCause(ctx, stop.PassLimit, errTimeout)
 	defer cancel()
 	s := &scene{cfg: &g.cfg, at: time.Now().UTC()}
-	var err error
-	s.pods, err = g.pods.get(ctx)
-	pod, found := s.pods[e.Pod]
-	wanted, final := true, false
-	drains := g.cfg.ScaleDowns == Enforcing || (e.Deletion && g.cfg.ScaleDowns.on())
-	if (e.Deletion || drains) && pod.Set != "" && !pod.Terminating {
-		s.sets, err = g.cfg.Kubernetes.StatefulSets(ctx, 0, pod.Set)
-		_, exists := s.sets[pod.Set]
-		wanted = s.wants(pod)
-		final = drains && exists && !wanted
-	}
-	mode := g.modeOf(e, final || (err != nil && g.cfg.ScaleDowns == Enforcing))
-	req := request{pod: pod, binding: mode == Enforcing && g.cfg.Enforce && !e.DryRun,
-		uploads: final || (mode == Enforcing && g.cfg.Flushes == Enforcing)}
-	switch {
-	case err != nil:
+	p, err := g.subjectOf(ctx, s, e)
+	req := request{pod: p.pod}
+	req.binding = p.mode == Enforcing && g.cfg.Enforce && !e.DryRun
+	req.uploads = p.isFinal || (p.mode == Enforcing && g.cfg.Flushes == Enforcing)
+
+	d, decided := p.decideWithoutRings(e)
+	if err != nil {
 		d = undecided(err)
-	case !found:
-		d = Decision{Cause: NoRing, Text: "it is not a pod of this cluster"}
-	case pod.Terminating || (!pod.Running && !pod.Restarting):
-		d = Decision{Cause: Dead, Text: "it is terminating or does not run"}
-	case e.Deletion && pod.Disrupted:
-		d = Decision{Cause: Unwanted, Text: "Kubernetes removes it, as for a preemption or a lost node"}
-	case e.Deletion && !wanted && !final: // a refusal would last forever, and block the StatefulSet
-		d = Decision{Cause: Unwanted, Text: "its StatefulSet was deleted, or scaled down without --scale-downs"}
-	case !mode.on():
-		d = Decision{Cause: NoRing, Text: "the guard checks only the deletions that a scale-down causes"}
-	case overridden(pod):
-		d = Decision{Cause: Overridden, Text: "it has the annotation " + overrideAnnotation + "=" + overrideValue}
-	default:
-		// A call may outlast ctx, such as the release of a lease. kubectl drain repeats a refused eviction, but gives up
-		// after a late response.
-		done := make(chan Decision, 1)
-		go func() { done <- g.decideByProcedure(ctx, s, e, req, final) }()
-		select {
-		case d = <-done:
-		case <-ctx.Done():
-			d = undecided(context.Cause(ctx))
-		}
+	} else if !decided {
+		d = inTime(ctx, func() Decision { return g.decideByProcedure(ctx, s, e, req, p.isFinal) })
 	}
-	d.uid, d.binding = pod.UID, req.binding
+	d.uid = p.pod.UID
+	d.binding = req.binding
 	return d
+}
+
+// inTime returns when ctx ends, although a call of decide may outlast it, such as the release of a lease. kubectl drain
+// repeats a refused eviction, but gives up after a late response.
+func inTime(ctx context.Context, decide func() Decision) Decision {
+	done := make(chan Decision, 1)
+	go func() { done <- decide() }()
+	select {
+	case d := <-done:
+		return d
+	case <-ctx.Done():
+		return undecided(context.Cause(ctx))
+	}
 }
 
 // decideByProcedure completes the observation, and makes a pass for the requester.
 func (g *Guard) decideByProcedure(ctx context.Context, s *scene, e Eviction, req request, final bool) Decision {
-	pod, want := req.pod, stop.Restart
+	pod := req.pod
+	var err error
+	s.rings, err = g.rings.get(ctx)
+	if err != nil {
+		keepsData := !final && (pod.Lasting || pod.Set == "")
+		if pod.Restarting && keepsData {
+			return Decision{Cause: Dead, Text: "it does not run, and has no data that would be lost with the pod"}
+		}
+		return g.withoutRings(pod, err)
+	}
+	isRollout := s.isRollout(e, pod)
+	if err := g.readStoredState(ctx, s, pod, isRollout || final); err != nil {
+		return undecided(err)
+	}
+	want := stop.Restart
 	if final {
 		want = stop.Leave
 	}
-	var err error
-	s.rings, err = g.rings.get(ctx)
-	switch {
-	case err != nil && pod.Restarting && !final && (pod.Lasting || pod.Set == ""):
-		return Decision{Cause: Dead, Text: "it does not run, and has no data that would be lost with the pod"}
-	case err != nil:
-		return g.withoutRings(pod, err)
+	u := s.unit(pod, want, req.uploads, e.Grace)
+	u.By = stop.Requester
+	if final && s.needsNoHandover(u) {
+		return Decision{Cause: Unwanted, Text: "its StatefulSet was scaled down, and it has nothing to hand over"}
 	}
-	// A pause holds the rollouts of controllers too. People and node drains are only judged.
+	if isRollout && req.binding {
+		g.asked.Store(pod.UID, true)
+		g.wake()
+	}
+	step, judged, err := g.pass(ctx, s, u, req)
+	if errors.Is(err, stop.ErrConflict) {
+		return Decision{Cause: HandingOver, Text: "another replica of the guard is preparing this pod's shutdown"}
+	}
+	if err != nil {
+		return undecided(err)
+	}
+	if g.cfg.Flushes == Reporting && len(stop.Plan(s.views, s.instancesOf(pod, s.pods), false)) > 0 {
+		judged.Text += "; with --flushes=enforce, the guard would upload the pod's data first"
+	}
+	return s.decisionAfter(step, judged, u)
+}
+
+// isRollout reports whether a controller deletes a pod of the product in order to update it.
+func (s *scene) isRollout(e Eviction, pod kube.PodState) bool {
 	deletion := stop.Deletion{ByController: strings.HasPrefix(e.User, "system:"), Outdated: s.outdated(pod),
 		Lagging: s.sets[pod.Set].Lagging}
-	rollout := e.Deletion && deletion.Rolls() && s.ownSets()[pod.Set]
+	return e.Deletion && deletion.Rolls() && s.ownSets()[pod.Set]
+}
+
+// readStoredState adds to a scene what the guard has stored, as far as the stop of a pod depends on it. A pause holds
+// rollouts and scale-downs, also those of controllers. People and node drains are only judged.
+func (g *Guard) readStoredState(ctx context.Context, s *scene, pod kube.PodState, mayBePaused bool) (err error) {
 	losesDisk := s.views[0].DiskEndsWith(pod.Name, false)
-	if rollout || final || losesDisk {
+	if mayBePaused || losesDisk {
 		s.mode, s.stored, err = modeOf(ctx, g.cfg.Kubernetes)
 	}
-	if !rollout && !final {
+	if !mayBePaused {
 		s.mode = stop.Active
 	}
 	if err == nil && (g.handsOver() || losesDisk) {
 		s.handovers, err = handoversOf(ctx, g.cfg.Kubernetes)
 	}
-	if err != nil {
-		return undecided(err)
-	}
-	u := s.unit(pod, want, req.uploads, e.Grace)
-	u.By = stop.Requester
-	// Which instances need a drain depends on the product, so without that the judgement decides.
-	if final && len(u.State)+len(u.Plan) == 0 && u.Obstacle == "" && u.Process != stop.Down &&
-		s.views[0].Probes().Product() != "" {
-		return Decision{Cause: Unwanted, Text: "its StatefulSet was scaled down, and it has nothing to hand over"}
-	}
-	if rollout && req.binding {
-		g.asked.Store(pod.UID, true)
-		g.wake()
-	}
-	step, d, err := g.pass(ctx, s, u, req)
-	if g.cfg.Flushes == Reporting && len(stop.Plan(s.views, s.instancesOf(pod, s.pods), false)) > 0 {
-		d.Text += "; with --flushes=enforce, the guard would upload the pod's data first"
-	}
+	return err
+}
+
+// needsNoHandover reports whether a pod can leave for good as it is. Which instances need a drain depends on the
+// product, so while that is unknown, the judgement decides.
+func (s *scene) needsNoHandover(u *unit) bool {
+	hasWork := len(u.State)+len(u.Plan) > 0 || u.Obstacle != ""
+	return !hasWork && u.Process != stop.Down && s.views[0].Probes().Product() != ""
+}
+
+// decisionAfter turns a pass into the response. judged is the decision by the rings, if the pass has asked for one.
+func (s *scene) decisionAfter(step stop.Step, judged Decision, u *unit) Decision {
 	switch {
-	case errors.Is(err, stop.ErrConflict):
-		return Decision{Cause: HandingOver, Text: "another replica of the guard is preparing this pod's shutdown"}
-	case err != nil:
-		return undecided(err)
 	case s.mode == stop.Off:
 		return Decision{Cause: Overridden, Text: "the guard is off"}
-	case !d.allows():
-		return d
-	case step.Stuck && s.mode == stop.Active:
-		return Decision{Cause: Unsafe, Text: step.Waits + "; " + s.overrideText(pod.Name, final)}
-	case step.Action != stop.Stop:
+	case !judged.allows(): // the other replicas of its keys are down, say
+		return judged
+	case step.Stuck && s.mode == stop.Active: // its upload keeps failing, say, so waiting will not help
+		return Decision{Cause: Unsafe, Text: step.Waits + "; " + s.overrideText(u.pod.Name, u.Want == stop.Leave)}
+	case step.Action != stop.Stop: // it is still being drained, or the guard is paused
 		return Decision{Cause: HandingOver, Text: step.Waits}
 	case u.Process == stop.Dead:
 		return Decision{Cause: Dead, Text: "it does not run, or all views show it as dead"}
-	case d.Cause == "":
-		d = Decision{Cause: Safe, Text: "it has left its ring with its data uploaded"}
+	case judged.Cause == "":
+		judged = Decision{Cause: Safe, Text: "it has left its ring with its data uploaded"}
 	}
-	d.Limits = append(d.Limits, u.Costs()...)
-	return d
+	judged.Limits = append(judged.Limits, u.Costs()...)
+	return judged
 }
 
 // modeOf returns the mode of the task to which a request belongs.

@@ -21,7 +21,8 @@ type deadInstance struct {
 
 // deadInstances returns the instances that are silent in all their rings and in all views, by ID.
 func (r *rings) deadInstances() map[string]*deadInstance {
-	dead, alive := map[string]*deadInstance{}, map[string]bool{}
+	dead := map[string]*deadInstance{}
+	alive := map[string]bool{}
 	for ring, i := range entries(r.views...) {
 		if !silent(ring, i) {
 			alive[i.ID] = true
@@ -32,7 +33,8 @@ func (r *rings) deadInstances() map[string]*deadInstance {
 			dead[i.ID] = &deadInstance{rings: map[string]bool{}, age: age}
 		}
 		d := dead[i.ID]
-		d.rings[ring.Key], d.age = true, min(d.age, age)
+		d.rings[ring.Key] = true
+		d.age = min(d.age, age)
 	}
 	maps.DeleteFunc(dead, func(id string, _ *deadInstance) bool { return alive[id] })
 	return dead

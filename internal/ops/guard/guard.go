@@ -146,7 +146,8 @@ func (g *Guard) readRings(ctx context.Context) (*rings, error) {
 		return nil, err
 	}
 	r := newRings(g.client, views)
-	r.unreachable, r.grants = err, grants
+	r.unreachable = err
+	r.grants = grants
 	return r, nil
 }
 

@@ -111,15 +111,17 @@ func (r *rings) lasts(reason model.StopReason, pods podList) bool {
 	forLack := []model.ReasonCode{model.ReasonNoInstance, model.ReasonWriteQuorum, model.ReasonReadQuorum,
 		model.ReasonElected, model.ReasonUnowned, model.ReasonPartitionWrites, model.ReasonPartitionReads}
 	for _, pod := range pods {
-		if pod.Gossips && (pod.Terminating || pod.Unready || !pod.Running) {
+		if pod.Gossips && isOutOfService(pod) {
 			return false
 		}
 	}
 	v := r.views[0]
 	ring, isRing := v.Ring(reason.Ring)
 	partitions, arePartitions := v.PartitionRing(reason.Ring)
-	whole := (isRing && ring.Verdict == model.OK) || (arePartitions && partitions.Verdict == model.OK)
-	return whole && reason.If == "" && slices.Contains(forLack, reason.Code) && len(v.Probes().Leases) == 0
+	isWholeRing := isRing && ring.Verdict == model.OK
+	areWholePartitions := arePartitions && partitions.Verdict == model.OK
+	lacksNothing := (isWholeRing || areWholePartitions) && len(v.Probes().Leases) == 0
+	return lacksNothing && reason.If == "" && slices.Contains(forLack, reason.Code)
 }
 
 // outOfService describes as leases the pods that look healthy in the rings, but that Services cannot rely on. One that
@@ -128,7 +130,8 @@ func (r *rings) lasts(reason model.StopReason, pods podList) bool {
 func (r *rings) outOfService(pods podList) []model.Lease {
 	var out []model.Lease
 	for _, name := range slices.Sorted(maps.Keys(pods)) {
-		pod, state := pods[name], "terminating"
+		pod := pods[name]
+		state := "terminating"
 		if !pod.Terminating {
 			if !pod.Unready || !r.serves(pod, pods) {
 				continue

@@ -49,13 +49,16 @@ func (g *Guard) pass(ctx context.Context, s *scene, u *unit, req request) (step 
 
 // halt is the action [stop.Halt].
 func (g *Guard) halt(ctx context.Context, step stop.Step) stop.Result {
-	h, text := step.Handover, ""
+	h := step.Handover
+	text := ""
 	err := g.heartbeat(ctx, func(stored *model.Guard) {
-		stored.Unflushed, stored.UnflushedReason = h.Pod, h.Upload.Reason
+		stored.Unflushed = h.Pod
+		stored.UnflushedReason = h.Upload.Reason
 		text = stored.Halt()
 	})
 	if err != nil {
-		step.Waits, step.Stuck = "its upload is not confirmed, and the halt cannot be stored: "+stop.FirstLine(err), true
+		step.Waits = "its upload is not confirmed, and the halt cannot be stored: " + stop.FirstLine(err)
+		step.Stuck = true
 		return stop.Result{Step: step}
 	}
 	g.record.handover(ctx, &h, uploadNotConfirmed, text)

@@ -112,18 +112,21 @@ func (g *Guard) poll(ctx context.Context) (*scene, error) {
 			}
 		}
 	}
-	current, early := map[string]bool{}, earlyRenewals
+	current := map[string]bool{}
+	early := earlyRenewals
 	for _, l := range s.views[0].Probes().Leases { // sorted by expiry
 		_, uid, ours := g.cfg.podOf(l)
 		if ours {
 			current[l.ID] = true
 		}
-		switch left := time.Until(l.Expires); {
+		left := time.Until(l.Expires)
+		mayRenewEarly := left < evictedLease-renewInterval && early > 0
+		switch {
 		case !g.polled[l.ID]: // its pod may be more recent than the list, and would seem to be gone
 		case upkeep[uid] == stop.Release:
 			g.release(ctx, s.rings, l)
 			g.cfg.Log.Info("lease released", "holder", l.Holder, "instances", l.Instances)
-		case upkeep[uid] == stop.Renew && (left < evictedLease/2 || (left < evictedLease-renewInterval && early > 0)):
+		case upkeep[uid] == stop.Renew && (left < evictedLease/2 || mayRenewEarly):
 			early--
 			errs = append(errs, s.client.RenewLease(ctx, s.views, l, evictedLease))
 		}

@@ -40,73 +40,44 @@ type Plan struct {
 	held, open int
 }
 
+// forecaster collects the pods of a [Plan].
+type forecaster struct {
+	*scene
+	result *Plan
+	all    []*unit
+	// isQuiet says that no pod is stopping or broken, so that the rings show what a later stop will find.
+	isQuiet bool
+
+	turns         []*stop.Pod
+	starts        []time.Duration // that the pods have needed
+	leaving       []string        // the instances of the pods that leave for good
+	unconfirmable []string        // why uploads cannot be confirmed
+	judged        map[string]bool // the StatefulSets of which a restart has been judged
+	foreign       map[string]bool // the pods that a controller stops, and not the guard
+}
+
 // plan runs the procedure forward, as if the guard were not paused. stuck has the errors of real passes by UID.
 func (s *scene) plan(stuck *sync.Map) *Plan {
 	p := &Plan{At: s.at, Turns: []stop.Turn{}}
-	var pods []*stop.Pod
-	var starts []time.Duration
-	var leaving, unconfirmable []string
-	units, judged, foreign := s.units(), map[string]bool{}, map[string]bool{}
-	quiet := !slices.ContainsFunc(units, func(u *unit) bool { return u.Leased || u.Broken || u.Process != stop.Serving })
-	for _, u := range units {
-		own := u.By == stop.Caller && (u.Want == stop.Leave || s.cfg.Rollouts == Enforcing)
-		switch why := s.unattended(u); {
-		case u.Process >= stop.Stopping:
-			p.Waits = cmp.Or(p.Waits, s.failsToStart(u))
-		case u.Want == stop.Stay:
+	f := &forecaster{scene: s, result: p, all: s.units(), judged: map[string]bool{}, foreign: map[string]bool{}}
+	f.isQuiet = !slices.ContainsFunc(f.all, func(u *unit) bool { return u.Leased || u.Broken || u.Process != stop.Serving })
+	for _, u := range f.all {
+		if !f.count(u) {
 			continue
-		case !own && why != "":
-			p.Warnings = append(p.Warnings, "StatefulSet "+u.pod.Set+" is left out: "+why)
-			continue
-		case !own || u.Want == stop.Leave:
-			p.held++
-			fallthrough
-		default:
-			p.open++
 		}
 		if reason, found := stuck.Load(u.pod.UID); found {
 			u.Obstacle, _ = reason.(string)
 		}
-		for _, h := range u.State { // such as an upload that keeps failing
-			hangs := h.Until.IsZero() && stop.Follows(h, u.All) == "" && s.at.Sub(h.At) > firstLease
-			overdue := h.Stage == model.HandoverExiting && !h.Until.IsZero() && s.at.Sub(h.Until) > time.Minute
-			if overdue || (h.Stage == model.HandoverDraining && s.mode == stop.Active && hangs) {
-				u.Obstacle = cmp.Or(u.Obstacle, h.Waits)
-			}
-		}
-		if u.Want == stop.Leave && u.Process == stop.Serving {
-			leaving = append(leaving, s.instancesOf(u.pod, s.pods)...)
-			u.Obstacle = cmp.Or(u.Obstacle, s.tooFew(u, leaving))
-		} else if quiet && !judged[u.pod.Set] { // later judgements are assumed to end like this one
-			u.Obstacle, judged[u.pod.Set] = cmp.Or(u.Obstacle, s.refuses(nil, &u.Pod)), true
-		}
-		ownsPartition := func(o *unit) bool { return len(o.Plan) > 0 && o.Plan[0].Partitions != "" }
-		if u.builder && slices.ContainsFunc(units, ownsPartition) {
-			p.Warnings = append(p.Warnings, "the pods of StatefulSet "+u.pod.Set+
-				" are deleted when their partitions are drained")
-			continue
-		}
-		if start := s.pods[u.Name].Startup; start > 0 && start < slowStart {
-			starts = append(starts, start+s.sets[u.pod.Set].MinReady)
-		}
-		if u.Liveness > 0 && len(pods) == 0 {
-			p.Warnings = append(p.Warnings, u.Costs()...)
-		}
-		for _, h := range u.Plan {
-			if h.Upload.Evidence == model.EvidenceNone && !slices.Contains(unconfirmable, h.Upload.Reason) {
-				unconfirmable = append(unconfirmable, h.Upload.Reason)
-			}
-		}
-		u.Mode, u.By, foreign[u.Name] = stop.Active, stop.Caller, !own
-		pods = append(pods, &u.Pod)
+		f.findObstacle(u)
+		f.add(u)
 	}
-	if slices.Sort(starts); len(starts) > 0 {
-		p.PodStart = model.Duration(starts[len(starts)/2])
+	if slices.Sort(f.starts); len(f.starts) > 0 {
+		p.PodStart = model.Duration(f.starts[len(f.starts)/2])
 	}
-	p.Turns = append(p.Turns, stop.Forecast(pods, s.at, stop.Estimates{Poll: busyInterval, Shutdown: shutdownTime,
+	p.Turns = append(p.Turns, stop.Forecast(f.turns, s.at, stop.Estimates{Poll: busyInterval, Shutdown: shutdownTime,
 		Start: time.Duration(p.PodStart), Drain: s.drainTime,
-		Together: func(a, b *stop.Pod) bool { return s.together(a.Name, b.Name, foreign[b.Name]) }})...)
-	for _, reason := range unconfirmable {
+		Together: func(a, b *stop.Pod) bool { return s.together(a.Name, b.Name, f.foreign[b.Name]) }})...)
+	for _, reason := range f.unconfirmable {
 		p.Warnings = append(p.Warnings, "the guard cannot confirm the uploads of these ingesters ("+reason+
 			"), so it halts after each batch until you run ringctl guard resume; "+
 			"the estimated times do not include these halts")
@@ -114,6 +85,87 @@ func (s *scene) plan(stuck *sync.Map) *Plan {
 	p.Warnings = slices.Compact(p.Warnings)
 	p.sum()
 	return p
+}
+
+// stopsItself reports whether the guard stops a pod, instead of judging the requests of a controller.
+func (s *scene) stopsItself(u *unit) bool {
+	return u.By == stop.Caller && (u.Want == stop.Leave || s.cfg.Rollouts == Enforcing)
+}
+
+// count adds a pod to the counts of the plan, and reports whether it belongs in the forecast.
+func (f *forecaster) count(u *unit) bool {
+	p := f.result
+	if u.Process >= stop.Stopping {
+		p.Waits = cmp.Or(p.Waits, f.failsToStart(u))
+		return true
+	}
+	if u.Want == stop.Stay {
+		return false
+	}
+	isOwn := f.stopsItself(u)
+	if why := f.unattended(u); !isOwn && why != "" {
+		p.Warnings = append(p.Warnings, "StatefulSet "+u.pod.Set+" is left out: "+why)
+		return false
+	}
+	if !isOwn || u.Want == stop.Leave {
+		p.held++
+	}
+	p.open++
+	return true
+}
+
+// findObstacle notes why a pod will not stop by itself, unless that is known already.
+func (f *forecaster) findObstacle(u *unit) {
+	for _, h := range u.State {
+		if f.isStalled(h, u.All) {
+			u.Obstacle = cmp.Or(u.Obstacle, h.Waits)
+		}
+	}
+	if u.Want == stop.Leave && u.Process == stop.Serving {
+		f.leaving = append(f.leaving, f.instancesOf(u.pod, f.pods)...)
+		u.Obstacle = cmp.Or(u.Obstacle, f.tooFew(u, f.leaving))
+	} else if f.isQuiet && !f.judged[u.pod.Set] { // later judgements are assumed to end like this one
+		u.Obstacle = cmp.Or(u.Obstacle, f.refuses(nil, &u.Pod))
+		f.judged[u.pod.Set] = true
+	}
+}
+
+// isStalled reports whether a handover should have gone on by now. Its upload may keep failing, for example.
+func (s *scene) isStalled(h model.Handover, all []model.Handover) bool {
+	switch h.Stage {
+	case model.HandoverExiting:
+		return !h.Until.IsZero() && s.at.Sub(h.Until) > time.Minute
+	case model.HandoverDraining:
+		waitsForNothing := h.Until.IsZero() && stop.Follows(h, all) == ""
+		return s.mode == stop.Active && waitsForNothing && s.at.Sub(h.At) > firstLease
+	default:
+		return false
+	}
+}
+
+// add gives a pod its turn in the forecast.
+func (f *forecaster) add(u *unit) {
+	p := f.result
+	ownsPartition := func(o *unit) bool { return len(o.Plan) > 0 && o.Plan[0].Partitions != "" }
+	if u.builder && slices.ContainsFunc(f.all, ownsPartition) {
+		p.Warnings = append(p.Warnings, "the pods of StatefulSet "+u.pod.Set+" are deleted when their partitions are drained")
+		return
+	}
+	if start := f.pods[u.Name].Startup; start > 0 && start < slowStart {
+		f.starts = append(f.starts, start+f.sets[u.pod.Set].MinReady)
+	}
+	if u.Liveness > 0 && len(f.turns) == 0 {
+		p.Warnings = append(p.Warnings, u.Costs()...)
+	}
+	for _, h := range u.Plan {
+		if h.Upload.Evidence == model.EvidenceNone && !slices.Contains(f.unconfirmable, h.Upload.Reason) {
+			f.unconfirmable = append(f.unconfirmable, h.Upload.Reason)
+		}
+	}
+	f.foreign[u.Name] = !f.stopsItself(u)
+	u.Mode = stop.Active
+	u.By = stop.Caller
+	f.turns = append(f.turns, &u.Pod)
 }
 
 // sum sets the end and what follows from it.
@@ -183,20 +235,24 @@ func (s *scene) drainTime(h *model.Handover) time.Duration {
 // at a time.
 func (s *scene) together(a, b string, foreign bool) bool {
 	set := s.pods[b].Set
-	single := foreign && cmp.Or(s.sets[set].Annotations["rollout-max-unavailable"], "1") == "1"
-	if s.pods[a].Set == set && (single || (foreign && !s.sets[set].Manual) || !s.ids[b]) {
+	allowsSeveral := s.sets[set].Manual && cmp.Or(s.sets[set].Annotations["rollout-max-unavailable"], "1") != "1"
+	goesInTurn := (foreign && !allowsSeveral) || !s.ids[b]
+	if s.pods[a].Set == set && goesInTurn {
 		return false
 	}
-	v, pod := s.views[0], s.pods[a]
-	left := !s.ids[a] && (!pod.Running || pod.Unready || pod.Terminating) // any ring, for its restart
+	v := s.views[0]
+	left := !s.ids[a] && isOutOfService(s.pods[a]) // any ring, for its restart
 	for n := range v.Rings {
 		r := &v.Rings[n]
 		first, has := r.Instance(a)
-		if second, ok := r.Instance(b); ok && !r.Unused && (has || left) {
-			sameZone := has && first.Zone != "" && first.Zone == second.Zone
-			if !sameZone || (r.Write != nil && !v.RestartsByZone(r)) {
-				return false
-			}
+		second, hasSecond := r.Instance(b)
+		sharesRing := hasSecond && (has || left)
+		if r.Unused || !sharesRing {
+			continue
+		}
+		sameZone := has && first.Zone != "" && first.Zone == second.Zone
+		if !sameZone || (r.Write != nil && !v.RestartsByZone(r)) {
+			return false
 		}
 	}
 	return true
@@ -208,10 +264,13 @@ func (g *Guard) publish(ctx context.Context, s *scene, stuck *sync.Map) error {
 	return g.heartbeat(ctx, func(stored *model.Guard) {
 		left := len(p.Turns)
 		if left == 0 || stored.Total+p.open == 0 { // pods that a node drain has evicted start no count
-			stored.Total, left = 0, 0
+			stored.Total = 0
+			left = 0
 		}
 		stored.Total = max(stored.Total, left)
-		stored.Done, stored.Held, stored.Waits = stored.Total-left, p.held, p.Waits
+		stored.Done = stored.Total - left
+		stored.Held = p.held
+		stored.Waits = p.Waits
 		if p.Ends.Sub(stored.Ends).Abs() > IdleInterval/2 { // a write for each poll would gain nothing
 			stored.Ends = p.Ends
 		}
@@ -224,7 +283,9 @@ func (g *Guard) publish(ctx context.Context, s *scene, stuck *sync.Map) error {
 // heartbeat stores that the guard runs, with its settings and a change.
 func (g *Guard) heartbeat(ctx context.Context, change func(*model.Guard)) error {
 	return g.cfg.Kubernetes.UpdateGuard(ctx, func(stored *model.Guard) {
-		stored.Name, stored.State, stored.Enforces = g.cfg.Name, model.GuardReporting, nil
+		stored.Name = g.cfg.Name
+		stored.State = model.GuardReporting
+		stored.Enforces = nil
 		if g.cfg.Enforce {
 			stored.State = model.GuardEnforcing
 		}

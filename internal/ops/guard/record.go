@@ -177,7 +177,8 @@ func (r *recorder) send(ctx context.Context, e kube.PodEvent, message string) bo
 		return false
 	}
 	r.sent[e] = time.Now()
-	e.Source, e.Message = r.cfg.Name, message
+	e.Source = r.cfg.Name
+	e.Message = message
 	r.sending.Go(func() {
 		if err := r.cfg.Kubernetes.Record(context.WithoutCancel(ctx), e); err != nil {
 			r.cfg.Log.Warn("event lost", "pod", e.Pod, "error", err)

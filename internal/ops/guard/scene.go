@@ -135,14 +135,16 @@ func (s *scene) onProbation(pod kube.PodState) bool {
 // gossip port and the labels of such a pod. OnDelete alone says nothing, since that is how the operators of databases
 // keep others from restarting their pods. An annotation of the StatefulSet overrules all of this.
 func (s *scene) ownSets() map[string]bool {
-	own, kinds := map[string]bool{}, map[[2]string]bool{}
+	own := map[string]bool{}
+	kinds := map[[2]string]bool{}
 	kindOf := func(pod kube.PodState) [2]string {
 		labelled := cmp.Or(s.views[0].Pod(pod.Name), &model.Pod{})
 		return [2]string{labelled.Release, cmp.Or(labelled.Component, pod.Set)}
 	}
 	for _, pod := range s.pods {
 		runs := func(p *model.Process) bool {
-			return p.Product != "" && (p.Name == pod.Name || (pod.Gossips && pod.IP != "" && p.Host == pod.IP))
+			hasItsAddress := pod.Gossips && pod.IP != "" && p.Host == pod.IP
+			return p.Product != "" && (p.Name == pod.Name || hasItsAddress)
 		}
 		if s.ids[pod.Name] || slices.ContainsFunc(s.views[0].Probes().Processes, runs) {
 			own[pod.Set], kinds[kindOf(pod)] = true, true
@@ -153,7 +155,8 @@ func (s *scene) ownSets() map[string]bool {
 	}
 	for name, set := range s.sets {
 		said := set.Annotations[overrideAnnotation]
-		own[name] = said == "on" || (own[name] && said != overrideValue && !(set.Manual && set.Operated))
+		isExempt := said == overrideValue || (set.Manual && set.Operated)
+		own[name] = said == "on" || (own[name] && !isExempt)
 	}
 	return own
 }
@@ -171,7 +174,8 @@ func (s *scene) unit(pod kube.PodState, want stop.Want, plans bool, grace *time.
 	u := &unit{pod: pod}
 	u.Unit = stop.Unit{Name: pod.Name, Now: s.at, State: stop.Of(s.handovers, pod.UID), All: s.handovers, Mode: s.mode,
 		Want: want}
-	u.Process, u.Broken = s.process(u), pod.Unready || !pod.Running
+	u.Process = s.process(u)
+	u.Broken = pod.Unready || !pod.Running
 	u.Leased = slices.ContainsFunc(s.leasesOf(pod), func(l model.Lease) bool { return len(l.Instances) > 0 })
 	switch ids := s.instancesOf(pod, s.pods); {
 	case u.Process >= stop.Dead:
@@ -182,7 +186,8 @@ func (s *scene) unit(pod kube.PodState, want stop.Want, plans bool, grace *time.
 	}
 	for i := range u.Plan {
 		h := &u.Plan[i]
-		h.Pod, h.UID = pod.Name, pod.UID
+		h.Pod = pod.Name
+		h.UID = pod.UID
 		if h.Upload.Bookmark.UID != pod.UID { // the exit code of another pod would prove nothing
 			h.Upload.Bookmark = model.PodBookmark{}
 		}
@@ -190,7 +195,8 @@ func (s *scene) unit(pod kube.PodState, want stop.Want, plans bool, grace *time.
 	if listed := s.views[0].Pod(pod.Name); listed != nil {
 		u.Bookmark = listed.Bookmark
 	}
-	if plans && want == stop.Leave && (pod.Running || pod.Restarting) {
+	mayRun := pod.Running || pod.Restarting
+	if plans && want == stop.Leave && mayRun {
 		u.builder, u.Obstacle = s.views[0].BuilderNeeded(pod.Name, func(name string) bool { return s.wants(s.pods[name]) })
 	}
 	if u.Obstacle != "" && u.Process == stop.Dead { // its container restarts
@@ -214,10 +220,11 @@ func (s *scene) dependsOnUpload(u *unit) bool {
 func (s *scene) process(u *unit) stop.Process {
 	pod, exists := s.pods[u.Name]
 	ids := s.instancesOf(pod, s.pods)
+	hasSuccessor := exists && pod.UID != u.pod.UID
 	switch {
-	case exists && pod.UID != u.pod.UID && !pod.Terminating && s.serves(pod, s.pods):
+	case hasSuccessor && !pod.Terminating && s.serves(pod, s.pods):
 		return stop.Back
-	case !exists || pod.UID != u.pod.UID:
+	case !exists || hasSuccessor:
 		return stop.Gone
 	case pod.Terminating:
 		return stop.Stopping
@@ -244,34 +251,54 @@ func (s *scene) leasesOf(pod kube.PodState) (own []model.Lease) {
 	return own
 }
 
+// intent is what the guard means to do about a pod.
+type intent struct {
+	want  stop.Want
+	plans bool // it may start handovers for the pod
+	acts  bool // it stops the pod itself
+}
+
+// intentFor decides about a pod. isOwn says that its StatefulSet belongs to the product.
+func (s *scene) intentFor(pod kube.PodState, isOwn bool) intent {
+	set, setExists := s.sets[pod.Set]
+	isGone := s.pods[pod.Name].UID != pod.UID
+	if (isGone || pod.Set != "") && !s.wants(pod) {
+		// If the guard may not drain it, a scale-down is not undone either: Kubernetes is about to delete the pod.
+		drains := s.cfg.ScaleDowns == Enforcing && setExists && !overridden(pod)
+		return intent{want: stop.Leave, plans: drains, acts: drains}
+	}
+	isOutdated := !isGone && isOwn && s.outdated(pod)
+	if isOutdated && !overridden(pod) {
+		isLeftToOthers := !set.Manual || (set.Grouped && s.operator)
+		rolls := s.cfg.Rollouts.on() && !isLeftToOthers && !rolloutPaused(set)
+		return intent{want: stop.Restart, plans: s.cfg.Flushes == Enforcing, acts: rolls}
+	}
+	return intent{want: stop.Stay}
+}
+
 // units returns the pods that the guard has to do with.
 func (s *scene) units() (out []*unit) {
 	own := s.ownSets()
 	for _, pod := range s.known() {
-		set, exists := s.sets[pod.Set]
-		want, plans, acts, gone := stop.Stay, false, false, s.pods[pod.Name].UID != pod.UID
-		switch {
-		case (gone || pod.Set != "") && !s.wants(pod):
-			// If the guard may not drain it, a scale-down is not undone either: Kubernetes is about to delete the pod.
-			plans = s.cfg.ScaleDowns == Enforcing && exists && !overridden(pod)
-			want, acts = stop.Leave, plans
-		case !gone && own[pod.Set] && s.outdated(pod) && !overridden(pod):
-			want, plans = stop.Restart, s.cfg.Flushes == Enforcing
-			acts = s.cfg.Rollouts.on() && set.Manual && !(set.Grouped && s.operator) && !rolloutPaused(set)
-		case len(stop.Of(s.handovers, pod.UID))+len(s.leasesOf(pod)) == 0:
+		intent := s.intentFor(pod, own[pod.Set])
+		isLeased := len(s.leasesOf(pod)) > 0
+		if intent.want == stop.Stay && !isLeased && len(stop.Of(s.handovers, pod.UID)) == 0 {
 			continue
 		}
-		u := s.unit(pod, want, plans, nil)
-		needed := len(u.State)+len(u.Plan) > 0 || u.builder || want == stop.Restart
-		if !acts || !needed {
+		u := s.unit(pod, intent.want, intent.plans, nil)
+		needed := len(u.State)+len(u.Plan) > 0 || u.builder || intent.want == stop.Restart
+		if !intent.acts || !needed {
 			u.By = stop.Later
 		}
-		if needed || len(s.leasesOf(pod)) > 0 {
+		if needed || isLeased {
 			out = append(out, u)
 		}
 	}
 	return out
 }
+
+// isOutOfService reports whether a Service sends no requests to a pod.
+func isOutOfService(pod kube.PodState) bool { return pod.Terminating || pod.Unready || !pod.Running }
 
 func rolloutPaused(set kube.StatefulSet) bool { return set.Annotations[pausedAnnotation] == "true" }
 

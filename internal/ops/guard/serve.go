@@ -43,7 +43,8 @@ func ServerTLS(certFile, keyFile string) (*tls.Config, error) {
 // listeners. The guard is ready even if it cannot read the rings, because it must still let other pods go. hosts are
 // the names of the flag --allowed-hosts.
 func (g *Guard) Serve(ctx context.Context, webhook, status net.Listener, exporter Exporter, hosts ...string) error {
-	reviews, pages := http.NewServeMux(), http.NewServeMux()
+	reviews := http.NewServeMux()
+	pages := http.NewServeMux()
 	reviews.Handle("POST /evictions", g)
 	pages.HandleFunc("GET /ready", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintln(w, "ready") })
 	pages.HandleFunc("GET /metrics", func(w http.ResponseWriter, req *http.Request) {

@@ -54,7 +54,8 @@ func (s *sharedRead[T]) run(ctx context.Context) {
 	for {
 		s.mu.Lock()
 		result := s.next
-		s.next, s.running = nil, result != nil
+		s.next = nil
+		s.running = result != nil
 		s.mu.Unlock()
 		if result == nil {
 			return

@@ -58,5 +58,8 @@ func (g *Guard) repeated(ctx context.Context, r *rings, pod kube.PodState, yes D
 // othersWait reports whether the guard has just refused another pod.
 func othersWait(v *model.Snapshot, pod kube.PodState) bool {
 	refusal := v.LastRefusal()
-	return refusal != nil && refusal.Enforced && refusal.Pod != pod.Name && v.At.Sub(refusal.At) < othersTurn
+	if refusal == nil || !refusal.Enforced {
+		return false
+	}
+	return refusal.Pod != pod.Name && v.At.Sub(refusal.At) < othersTurn
 }
