@@ -114,54 +114,85 @@ func byID(a, b *entry) int { return strings.Compare(a.ID, b.ID) }
 
 // decide releases a block, or keeps its spans.
 func (t *tenantRun) decide(ctx context.Context, e *entry) error {
-	rules, old, others, deleted := t.rules, t.saved[e.blockKey], t.kept, t.deleted[t.id]
+	old := t.saved[e.blockKey]
+	isKnown := old != nil && old.Lost != nil // the previous backup has kept it although the source lacked it
+	rules := t.rulesFor(old)
+	hasExpired := e.isExpired(t.Began.Add(rules.Retention-t.next.extend(rules.Retention)), rules)
+	isGivenUp := t.ForgetLost && (isKnown || e.Damaged)
+	if hasExpired || isGivenUp {
+		t.next.Released = append(t.next.Released, e.blockKey)
+		return nil
+	}
+	wasCompared := isKnown && !old.Damaged && t.prev.Proven
+	kept, err := t.keepRest(ctx, e, t.placesToSearch(e, wasCompared))
+	if kept == nil || err != nil {
+		return err
+	}
+	if !isKnown && !t.isOther && !t.mayBeEvicted(kept, rules) {
+		t.result.Lost = append(t.result.Lost, fmt.Sprintf("%s, with %s from %s to %s", kept,
+			humanize.Count(int(kept.Spans), "span"), kept.Start.UTC().Format(time.RFC3339), kept.End.UTC().Format(time.RFC3339)))
+	}
+	kept.Lost = &rules.Retention
+	t.kept = append(t.kept, kept)
+	return nil
+}
+
+// rulesFor returns the rules for a block that the source lacks. old is its entry in the previous backup, or nil.
+func (t *tenantRun) rulesFor(old *entry) compactor.Config {
+	rules := t.rules
 	// A new installation, also a restored one, has no say in how long the data of the old one is kept.
 	if t.isOther || !slices.Equal(t.prev.Source.IDs, t.next.Source.IDs) {
 		rules.Retention = retention.Longer(rules.Retention, t.before)
 	}
-	isKnown := old != nil && old.Lost != nil
-	if isKnown {
+	if old != nil && old.Lost != nil {
 		rules.Retention = retention.Longer(rules.Retention, *old.Lost)
 	}
-	if isKnown && !old.Damaged && t.prev.Proven { // the previous run has compared it with all that it knew
+	return rules
+}
+
+// placesToSearch returns the blocks and deletions that may account for the spans of a block. If the previous run has
+// compared the block with all that it knew, only what is new since then is left.
+func (t *tenantRun) placesToSearch(e *entry, wasCompared bool) elsewhere.Others {
+	others := t.kept
+	deleted := t.deleted[t.id]
+	if wasCompared {
 		wasSound := func(o *entry) bool { return t.saved[o.blockKey] != nil && !t.saved[o.blockKey].Damaged }
 		others = slices.DeleteFunc(slices.Clone(others), wasSound)
 		if slices.Equal(t.prev.Deletions, t.next.Deletions) {
 			deleted = nil
 		}
 	}
-	hasExpired := e.isExpired(t.Began.Add(rules.Retention-t.next.extend(rules.Retention)), rules)
-	if hasExpired || (t.ForgetLost && (isKnown || e.Damaged)) {
-		t.next.Released = append(t.next.Released, e.blockKey)
-		return nil
-	}
+	return elsewhere.Others{Kept: soundNear(e, others), Deleted: deleted}
+}
+
+// keepRest returns the block that keeps the spans of e which are nowhere else: e itself, a new block with only these
+// spans, or nil if there are none. It releases e unless it returns e.
+func (t *tenantRun) keepRest(ctx context.Context, e *entry, places elsewhere.Others) (*entry, error) {
 	finder := elsewhere.Finder{Bucket: t.b}
-	rest, err := finder.Find(ctx, t.b, e.meta(), elsewhere.Others{Kept: soundNear(e, others), Deleted: deleted})
+	rest, err := finder.Find(ctx, t.b, e.meta(), places)
+	isAllElsewhere := err == nil && rest.All
 	switch {
-	case err == nil && rest.All && (rest.Some || !e.Damaged): // without its meta.json, a block only looks empty
+	case isAllElsewhere && (rest.Some || !e.Damaged): // without its meta.json, a block only looks empty
 		t.next.Released = append(t.next.Released, e.blockKey)
-		return nil
+		return nil, nil
 	case e.Damaged:
 		t.miss(t.id, "spans of %s, which is damaged and exists only in the backup", e)
 	case isDamage(err):
 		t.miss(t.id, "exact counts, because %s cannot be compared with newer blocks; run with --verify: %v", e, err)
 	case err != nil:
-		return err
+		return nil, err
 	case !rest.CanBeCopied:
 		t.next.Released = append(t.next.Released, e.blockKey)
-		if e, err = t.saveRemainder(ctx, rest); err != nil {
-			return err
-		}
+		return t.saveRemainder(ctx, rest)
 	}
-	// A limit of size takes the oldest blocks every day. They are kept all the same, so a guess only spares an alarm.
+	return e, nil
+}
+
+// mayBeEvicted reports whether a limit of size explains why the source lacks a block. Such a limit takes the oldest
+// blocks every day. They are kept all the same, so the guess only spares an alarm.
+func (t *tenantRun) mayBeEvicted(e *entry, rules compactor.Config) bool {
 	isOlder := func(o *entry) bool { return o.Lost == nil && o.Latest.Before(e.Latest) }
-	isEvicted := (t.Evicts || rules.MaxStored > 0) && !slices.ContainsFunc(t.kept, isOlder)
-	if !isKnown && !isEvicted && !t.isOther {
-		t.result.Lost = append(t.result.Lost, fmt.Sprintf("%s, with %s from %s to %s", e,
-			humanize.Count(int(e.Spans), "span"), e.Start.UTC().Format(time.RFC3339), e.End.UTC().Format(time.RFC3339)))
-	}
-	e.Lost, t.kept = &rules.Retention, append(t.kept, e)
-	return nil
+	return (t.Evicts || rules.MaxStored > 0) && !slices.ContainsFunc(t.kept, isOlder)
 }
 
 // saveRemainder writes some spans of a block to the copy, as a new block.
