@@ -6,9 +6,8 @@
 //   - preflight checks the machine, and join checks the cluster that a node has found.
 //   - buckets, rings and kafka connect the process to the bucket, the rings and the topic.
 //   - limits knows the limits of each tenant, and horizon the times on which exact results rely.
-//   - planner adds the absent replicas to the plan of a query.
 //   - workers lets backend workers cooperate, and flush gets recent spans into a backup.
-//   - witness and risks judge the health of the process, and status reports it.
+//   - selfcheck and risks judge the health of the process, and status reports it.
 //
 // Those of them that import the configuration have their tests here. The configuration imports most of the engine, so
 // each further test binary would take seconds to link.

@@ -7,8 +7,8 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/app/config"
 	"github.com/ringctl/ringctl/engine/internal/app/join"
 	"github.com/ringctl/ringctl/engine/internal/app/risks"
+	"github.com/ringctl/ringctl/engine/internal/app/selfcheck"
 	"github.com/ringctl/ringctl/engine/internal/app/status"
-	"github.com/ringctl/ringctl/engine/internal/app/witness"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
@@ -34,23 +34,23 @@ func (e *Engine) watchHealth() *status.Node {
 }
 
 // openChecks lets the distributor and the query-frontend of this process check whether they could serve a request.
-func (e *Engine) openChecks() *witness.Checks {
-	checks := witness.NewChecks(e.life, e.rings, e.peers)
+func (e *Engine) openChecks() *selfcheck.Checks {
+	checks := selfcheck.NewChecks(e.life, e.rings, e.peers)
 	if e.distributor != nil {
-		checks.Add(ringapi.RequestsWrites, config.RingDistributor, func(ctx context.Context) witness.Result {
+		checks.Add(ringapi.RequestsWrites, config.RingDistributor, func(ctx context.Context) selfcheck.Result {
 			e.rings.AwaitFirstView(ctx)
 			r := e.distributor.Check(ctx, e.limits.CheckedTenants())
-			return witness.Result{Err: r.Err, Public: r.Public, Degraded: r.Degraded}
+			return selfcheck.Result{Err: r.Err, Public: r.Public, Degraded: r.Degraded}
 		})
 	}
 	if e.frontend != nil { // it has no ring, but often shares a process with a querier
 		ofBucket := &buckets.Check{Storage: e.storage}
-		checks.Add(ringapi.RequestsQueries, config.RingQuerier, func(ctx context.Context) witness.Result {
+		checks.Add(ringapi.RequestsQueries, config.RingQuerier, func(ctx context.Context) selfcheck.Result {
 			r := ofBucket.Run(ctx, e.frontend.FailedQueries())
 			for _, id := range e.limits.CheckedTenants() {
 				if r.Err == nil {
 					public, err := e.frontend.Check(ctx, id)
-					r = witness.Result{Err: err, Public: public}
+					r = selfcheck.Result{Err: err, Public: public}
 				}
 			}
 			return r

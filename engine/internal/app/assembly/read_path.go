@@ -9,7 +9,6 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/app/config"
 	"github.com/ringctl/ringctl/engine/internal/app/frontends"
 	"github.com/ringctl/ringctl/engine/internal/app/horizon"
-	"github.com/ringctl/ringctl/engine/internal/app/planner"
 	"github.com/ringctl/ringctl/engine/internal/app/server"
 	"github.com/ringctl/ringctl/engine/internal/columnar"
 	"github.com/ringctl/ringctl/engine/internal/node/membership"
@@ -18,6 +17,8 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/engine/internal/read/frontend"
 	"github.com/ringctl/ringctl/engine/internal/read/querier"
+	"github.com/ringctl/ringctl/engine/internal/replication/register"
+	"github.com/ringctl/ringctl/engine/internal/support/census"
 )
 
 // openQuerier makes this process run jobs, if it is a querier.
@@ -33,13 +34,14 @@ func (e *Engine) openQuerier() error {
 		return err
 	}
 	e.rings.AddServices()
-	plans := planner.Planner{FirstView: e.rings.ReadFirstView(watched), Node: e.rings, Rings: &querier.Rings{
+	plans := querier.Cluster{FirstView: e.rings.ReadFirstView(watched), Node: e.rings, Rings: &querier.Rings{
 		Place: e.limits.ForQuerier(watched), ID: e.cfg.Instance.ID, Sources: e.localSources,
 		Addr: e.rings.Addr, Zone: e.cfg.Instance.Zone, Lookback: horizon.Lookback(e.cfg), Now: time.Now,
 	}}
 	var ask func(context.Context) error
 	if e.followsDisks() {
-		plans.Disks, ask = e.register, e.register.Ask
+		plans.Disks = e.disksAt
+		ask = e.register.Ask
 	}
 	e.querier = querier.New(querier.Config{
 		Threads: e.memory.shares.Threads, Concurrent: e.cfg.Querier.MaxConcurrent,
@@ -48,6 +50,12 @@ func (e *Engine) openQuerier() error {
 		MaxWait:   min(e.cfg.Ingester.Recent.KeepBlocks, e.cfg.LiveStore.Recent.KeepBlocks) / 2,
 	}, plans, e.storage.Blocks(e.replicas), e.peers)
 	return nil
+}
+
+// disksAt implements [querier.Cluster].Disks.
+func (e *Engine) disksAt(at *querier.Placement, from, to time.Time) ([]census.Disk, bool) {
+	view := register.View{Ingesters: at.Ingesters, LiveStores: at.LiveStores, Partitions: at.Partitions}
+	return e.register.Disks(view, from, to)
 }
 
 // localSources returns the recent spans of a replica in this process.

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/ringctl/ringctl/engine/internal/app/witness"
+	"github.com/ringctl/ringctl/engine/internal/app/selfcheck"
 	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
 )
@@ -21,14 +21,14 @@ type Check struct {
 }
 
 // Run makes the check. failedQueries counts all queries that have failed in this process.
-func (c *Check) Run(ctx context.Context, failedQueries uint64) witness.Result {
+func (c *Check) Run(ctx context.Context, failedQueries uint64) selfcheck.Result {
 	if failedQueries == c.failedQueries && !c.hasFailed && !c.Storage.Catalog.PollFails() {
-		return witness.Result{}
+		return selfcheck.Result{}
 	}
 	err := c.readAnyBlock(ctx)
 	c.failedQueries, c.hasFailed = failedQueries, err != nil
 	// Other processes may have had no reason for doubt yet, so their checks do not show that this one fails alone.
-	return witness.Result{Err: err, Public: "the bucket cannot be read", Shared: true}
+	return selfcheck.Result{Err: err, Public: "the bucket cannot be read", Shared: true}
 }
 
 // readAnyBlock reads one byte. Without any block, no query needs the bucket.

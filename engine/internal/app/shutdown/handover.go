@@ -8,7 +8,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/internal/app/kubernetes"
 	"github.com/ringctl/ringctl/engine/internal/node/membership"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
@@ -23,7 +22,7 @@ type Gossip interface {
 
 // AddIngester makes the shutdown wait until the ring keeps its quorums without the ingester.
 func (s *Sequence) AddIngester(instance *membership.Instance, g Gossip) {
-	s.handovers = append(s.handovers, handover{"ingester", func(ctx context.Context, _ kubernetes.Reason) error {
+	s.handovers = append(s.handovers, handover{"ingester", func(ctx context.Context, _ stopReason) error {
 		if rf := instance.Ring().Config().ReplicationFactor; rf < 3 {
 			return nil // no instance can be missed
 		}
@@ -69,11 +68,11 @@ type liveStoreHandover struct {
 // gossipTime is the time after which all distributors know the state of a partition, and live-stores refuse its spans.
 const gossipTime = 6 * time.Second
 
-func (h *liveStoreHandover) run(ctx context.Context, reason kubernetes.Reason) error {
+func (h *liveStoreHandover) run(ctx context.Context, reason stopReason) error {
 	if h.IsUnused() {
 		return nil
 	}
-	if reason == kubernetes.ScaleDown {
+	if reason == scaleDown {
 		return h.retire(ctx)
 	}
 	if len(h.Partition.Ring().OwnersOf(h.Partition.ID())) > 1 {

@@ -7,7 +7,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/internal/app/kubernetes"
 	"github.com/ringctl/ringctl/engine/internal/app/lifecycle"
 	"github.com/ringctl/ringctl/internal/support/clock"
 )
@@ -23,7 +22,7 @@ type Config struct {
 type Sequence struct {
 	cfg       Config
 	process   *lifecycle.Process
-	pod       *kubernetes.Pod // nil outside Kubernetes
+	pod       *ownPod // nil outside Kubernetes
 	handovers []handover
 }
 
@@ -31,7 +30,7 @@ type Sequence struct {
 // be missing.
 type handover struct {
 	name string
-	run  func(ctx context.Context, reason kubernetes.Reason) error
+	run  func(ctx context.Context, reason stopReason) error
 }
 
 // New returns a sequence without handovers. It finds out whether this process runs in a StatefulSet.
@@ -41,7 +40,7 @@ func New(ctx context.Context, c Config, p *lifecycle.Process) *Sequence {
 		return s
 	}
 	var err error
-	s.pod, err = kubernetes.Open(ctx, c.Instance)
+	s.pod, err = openPod(ctx, c.Instance)
 	if err != nil {
 		p.Log.Warn(
 			"a scale-down will look like a restart; give the service account RBAC permission to get statefulsets", "err", err)
@@ -72,7 +71,7 @@ func (s *Sequence) handOver(ctx context.Context) {
 	defer cancel()
 	reason := s.pod.Reason(ctx)
 	s.process.Log.Info("shutdown requested", "reason", reason)
-	if reason == kubernetes.Uninstall {
+	if reason == uninstall {
 		return
 	}
 	var all sync.WaitGroup

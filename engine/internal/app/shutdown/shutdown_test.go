@@ -9,7 +9,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/internal/app/kubernetes"
 	"github.com/ringctl/ringctl/engine/internal/app/lifecycle"
 )
 
@@ -28,7 +27,7 @@ func TestServicesOutliveTheDelayAndTheHandover(t *testing.T) {
 			note("service ends")
 			return nil
 		})
-		s.handovers = []handover{{"ingester", func(ctx context.Context, _ kubernetes.Reason) error {
+		s.handovers = []handover{{"ingester", func(ctx context.Context, _ stopReason) error {
 			note("handover begins")
 			<-ctx.Done()
 			return ctx.Err()

@@ -21,9 +21,9 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/app/replicas"
 	"github.com/ringctl/ringctl/engine/internal/app/rings"
 	"github.com/ringctl/ringctl/engine/internal/app/risks"
+	"github.com/ringctl/ringctl/engine/internal/app/selfcheck"
 	"github.com/ringctl/ringctl/engine/internal/app/server"
 	"github.com/ringctl/ringctl/engine/internal/app/shutdown"
-	"github.com/ringctl/ringctl/engine/internal/app/witness"
 	"github.com/ringctl/ringctl/engine/internal/node/peer"
 	"github.com/ringctl/ringctl/engine/internal/read/frontend"
 	"github.com/ringctl/ringctl/engine/internal/replication/register"
@@ -42,7 +42,7 @@ type Node struct {
 	Storage  *buckets.Storage
 	Replicas replicas.Local
 	Uploads  *shutdown.UploadLog // of the ingester
-	Checks   *witness.Checks
+	Checks   *selfcheck.Checks
 	Risks    *risks.Watcher
 	// FollowsDisks says that queries may need the disks in Register. Otherwise it has only those of other installations.
 	FollowsDisks bool

@@ -19,8 +19,8 @@ type Plan struct {
 	Replicas []Replica
 	Local    []columnar.Source // of replicas in this process that share their spans with no other
 	Missing  []gap.Gap         // spans that no replica can return, and why
-	// Settling says that replicas are starting or stopping, so a gap may close in a moment.
-	Settling bool
+	// IsChanging says that replicas are starting or stopping, so a gap may close in a moment.
+	IsChanging bool
 	// doubt is set if further disks than those of the groups may have spans.
 	doubt  error
 	groups map[groupID]*group
@@ -118,7 +118,7 @@ func (r *Rings) Plan(q *query.Request, excluded Excluded) Plan {
 	}
 	one.planIngesters(&p, q, excluded, now)
 	one.planLiveStores(&p, q, excluded, now)
-	p.Settling = inTransition(one.at.Ingesters, now) || inTransition(one.at.LiveStores, now)
+	p.IsChanging = inTransition(one.at.Ingesters, now) || inTransition(one.at.LiveStores, now)
 	return p
 }
 

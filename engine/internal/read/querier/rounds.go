@@ -124,7 +124,7 @@ func (r *round) assess(ctx context.Context, gaps []gap.Gap, excluded Excluded, w
 		return a
 	}
 	a.hasOtherPlan = r.q.CountOnce() && r.updateExclusions(excluded, len(gaps) > 0)
-	awaitsRestart := mayWait && r.plan.Settling && len(gaps) > 0
+	awaitsRestart := mayWait && r.plan.IsChanging && len(gaps) > 0
 	awaitsCopies := waited < cmp.Or(cfg.MaxWait, copyWait) && onlyUnconfirmed(gaps) && mayAwaitCopies(ctx, excluded, waited)
 	a.gapsMayClose = awaitsRestart || awaitsCopies
 	return a

@@ -27,7 +27,7 @@ func TestGapThatClosesWhileReplicasStart(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			began := time.Now()
 			nodes := &cluster{sources: map[string]columnar.Source{"a": spans(t, 5)}, plan: func(Excluded) Plan {
-				p := Plan{Replicas: []Replica{replicaOf("a")}, Settling: c.inTransition}
+				p := Plan{Replicas: []Replica{replicaOf("a")}, IsChanging: c.inTransition}
 				if time.Since(began) < c.lasts {
 					p.AddGaps(gap.New(gap.Unreachable, "partition 1"))
 				}

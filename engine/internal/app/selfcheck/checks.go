@@ -1,4 +1,4 @@
-package witness
+package selfcheck
 
 import (
 	"context"
@@ -17,12 +17,12 @@ type Checks struct {
 	process *lifecycle.Process
 	nodes   Nodes
 	peers   Peers
-	all     map[ringapi.Requests]*Witness
+	all     map[ringapi.Requests]*Checker
 }
 
 // NewChecks returns a set without checks.
 func NewChecks(p *lifecycle.Process, nodes Nodes, peers Peers) *Checks {
-	return &Checks{process: p, nodes: nodes, peers: peers, all: map[ringapi.Requests]*Witness{}}
+	return &Checks{process: p, nodes: nodes, peers: peers, all: map[ringapi.Requests]*Checker{}}
 }
 
 // Add makes the process run a check, and depend on it for its readiness. The ring has the other processes that serve

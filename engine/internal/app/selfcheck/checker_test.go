@@ -1,4 +1,4 @@
-package witness
+package selfcheck
 
 import (
 	"context"
@@ -14,7 +14,7 @@ import (
 
 // process has a check that passes, fails or hangs.
 type process struct {
-	*Witness
+	*Checker
 	fails, hangs atomic.Bool
 	isShared     atomic.Bool
 	checks       atomic.Int64
@@ -23,7 +23,7 @@ type process struct {
 
 func start(t *testing.T) *process {
 	p := new(process)
-	p.Witness = New(Config{Requests: ringapi.RequestsWrites, Log: slog.New(slog.DiscardHandler), Check: p.check,
+	p.Checker = New(Config{Requests: ringapi.RequestsWrites, Log: slog.New(slog.DiscardHandler), Check: p.check,
 		OtherPasses: func(context.Context) bool {
 			other := p.other.Load()
 			return other != nil && other.Last().State == ringapi.CheckPasses

@@ -1,4 +1,4 @@
-// Package witness keeps checking whether a process could serve a kind of request now.
+// Package selfcheck keeps checking whether a process could serve a kind of request now.
 //
 // Real requests show a fault only while they arrive, and rings show only the faults that they know. A check takes the
 // way of a request without storing anything, so an idle cluster is no blind spot.
@@ -6,7 +6,7 @@
 // A process whose check fails also asks others that serve the same requests. If the check of one of them passes, the
 // fault is this process's own, and it should leave the load balancer. That rule cannot take out all processes: it needs
 // one whose check passes, and that process stays.
-package witness
+package selfcheck
 
 import (
 	"context"
@@ -55,8 +55,8 @@ type Config struct {
 	Log         *slog.Logger
 }
 
-// Witness runs one check. Safe for concurrent use.
-type Witness struct {
+// Checker runs one check. Safe for concurrent use.
+type Checker struct {
 	cfg  Config
 	wake chan struct{}
 
@@ -71,25 +71,25 @@ type Witness struct {
 	next     chan struct{} // closed at the end of the next check that begins
 }
 
-// New returns a Witness whose state is unknown until it runs.
-func New(cfg Config) *Witness {
-	return &Witness{cfg: cfg, wake: make(chan struct{}, 1), next: make(chan struct{}),
+// New returns a Checker whose state is unknown until it runs.
+func New(cfg Config) *Checker {
+	return &Checker{cfg: cfg, wake: make(chan struct{}, 1), next: make(chan struct{}),
 		report: ringapi.Check{Requests: cfg.Requests, State: ringapi.CheckUnknown}}
 }
 
 // Run checks until ctx ends.
-func (w *Witness) Run(ctx context.Context) error {
+func (c *Checker) Run(ctx context.Context) error {
 	var asking sync.WaitGroup
 	defer asking.Wait()
-	asking.Go(func() { w.askOthers(ctx) })
+	asking.Go(func() { c.askOthers(ctx) })
 	for ctx.Err() == nil {
 		pause := retry
-		if w.check(ctx) {
+		if c.check(ctx) {
 			pause = Period
 		}
 		select {
 		case <-ctx.Done():
-		case <-w.wake:
+		case <-c.wake:
 		case <-time.After(pause):
 		}
 	}
@@ -97,49 +97,49 @@ func (w *Witness) Run(ctx context.Context) error {
 }
 
 // check runs one check, and reports whether it has found nothing.
-func (w *Witness) check(ctx context.Context) bool {
-	w.mu.Lock()
-	done := w.next
-	w.began, w.next = time.Now(), make(chan struct{})
-	w.mu.Unlock()
+func (c *Checker) check(ctx context.Context) bool {
+	c.mu.Lock()
+	done := c.next
+	c.began, c.next = time.Now(), make(chan struct{})
+	c.mu.Unlock()
 	defer close(done)
 
 	limited, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	defer time.AfterFunc(Patience, func() { cancel(ErrTimeout) }).Stop()
-	r := w.cfg.Check(limited)
+	r := c.cfg.Check(limited)
 	if r.Err != nil && errors.Is(context.Cause(limited), ErrTimeout) {
 		r.Err, r.Public = ErrTimeout, ErrTimeout.Error()
 	}
-	return ctx.Err() == nil && w.record(r)
+	return ctx.Err() == nil && c.record(r)
 }
 
 // record changes the state. A single failure, as in the moment of a restart, does not, unless it has taken long.
-func (w *Witness) record(r Result) bool {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.began, w.isClean = time.Time{}, r.Err == nil && !r.Degraded
+func (c *Checker) record(r Result) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.began, c.isClean = time.Time{}, r.Err == nil && !r.Degraded
 	if r.Err == nil {
-		if w.isLogged {
-			w.cfg.Log.Info("this process can serve again", "requests", w.cfg.Requests)
+		if c.isLogged {
+			c.cfg.Log.Info("this process can serve again", "requests", c.cfg.Requests)
 		}
-		w.failures, w.isLogged, w.report.State, w.report.Error = 0, false, ringapi.CheckPasses, ""
-		return w.isClean
+		c.failures, c.isLogged, c.report.State, c.report.Error = 0, false, ringapi.CheckPasses, ""
+		return c.isClean
 	}
-	w.failures++
-	w.isShared = r.Shared
-	if w.failures == 1 {
-		w.failing = time.Now()
+	c.failures++
+	c.isShared = r.Shared
+	if c.failures == 1 {
+		c.failing = time.Now()
 	}
-	if w.failures > 1 || errors.Is(r.Err, ErrTimeout) {
-		w.report.Error = r.Public
-		if !w.report.Fails() || r.Shared {
-			w.report.State = ringapi.CheckFails
+	if c.failures > 1 || errors.Is(r.Err, ErrTimeout) {
+		c.report.Error = r.Public
+		if !c.report.Fails() || r.Shared {
+			c.report.State = ringapi.CheckFails
 		}
 	}
-	if !w.isLogged && time.Since(w.failing) >= Period { // a cluster that starts needs a moment
-		w.isLogged = true
-		w.cfg.Log.Warn("this process cannot serve; run ringctl doctor", "requests", w.cfg.Requests, "err", r.Err)
+	if !c.isLogged && time.Since(c.failing) >= Period { // a cluster that starts needs a moment
+		c.isLogged = true
+		c.cfg.Log.Warn("this process cannot serve; run ringctl doctor", "requests", c.cfg.Requests, "err", r.Err)
 	}
 	return false
 }
@@ -148,7 +148,7 @@ func (w *Witness) record(r Result) bool {
 //
 // After a fault of the whole cluster, the last check of another process may be one that passed before the fault. So
 // the others are asked only when each of them has had the time to notice.
-func (w *Witness) askOthers(ctx context.Context) {
+func (c *Checker) askOthers(ctx context.Context) {
 	tick := time.NewTicker(2 * retry)
 	defer tick.Stop()
 	for {
@@ -157,42 +157,42 @@ func (w *Witness) askOthers(ctx context.Context) {
 			return
 		case <-tick.C:
 		}
-		w.mu.Lock()
-		since, isDue := w.failing, w.report.Fails() && !w.isShared && time.Since(w.failing) > Period+Patience
-		w.mu.Unlock()
+		c.mu.Lock()
+		since, isDue := c.failing, c.report.Fails() && !c.isShared && time.Since(c.failing) > Period+Patience
+		c.mu.Unlock()
 		if !isDue {
 			continue
 		}
 		state := ringapi.CheckFails
-		if w.cfg.OtherPasses(ctx) {
+		if c.cfg.OtherPasses(ctx) {
 			state = ringapi.CheckFailsAlone
 		}
-		w.mu.Lock()
-		if w.report.Fails() && !w.isShared && w.failing.Equal(since) {
-			w.report.State = state
+		c.mu.Lock()
+		if c.report.Fails() && !c.isShared && c.failing.Equal(since) {
+			c.report.State = state
 		}
-		w.mu.Unlock()
+		c.mu.Unlock()
 	}
 }
 
 // Last returns the state after the last check.
-func (w *Witness) Last() ringapi.Check {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return w.report
+func (c *Checker) Last() ringapi.Check {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.report
 }
 
 // Refresh starts a check if the last one has found something, and waits a moment for its end. A command that follows
 // a repair or the start of a cluster then does not see a failure that is over.
-func (w *Witness) Refresh() {
-	w.mu.Lock()
-	next, isPointless := w.next, w.isClean || (!w.began.IsZero() && time.Since(w.began) > grace)
-	w.mu.Unlock()
+func (c *Checker) Refresh() {
+	c.mu.Lock()
+	next, isPointless := c.next, c.isClean || (!c.began.IsZero() && time.Since(c.began) > grace)
+	c.mu.Unlock()
 	if isPointless {
 		return
 	}
 	select {
-	case w.wake <- struct{}{}:
+	case c.wake <- struct{}{}:
 	default:
 	}
 	select {
@@ -202,8 +202,8 @@ func (w *Witness) Refresh() {
 }
 
 // Ready returns an error if this process alone cannot serve.
-func (w *Witness) Ready() error {
-	if last := w.Last(); last.State == ringapi.CheckFailsAlone {
+func (c *Checker) Ready() error {
+	if last := c.Last(); last.State == ringapi.CheckFailsAlone {
 		return fmt.Errorf("they fail here, but not at another process: %s", last.Error)
 	}
 	return nil

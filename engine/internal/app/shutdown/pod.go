@@ -1,6 +1,4 @@
-// Package kubernetes finds out why a pod of a StatefulSet is asked to stop: it is replaced, or its StatefulSet was scaled down or
-// deleted. Only the last owner of data that is scaled away has to hand it over.
-package kubernetes
+package shutdown
 
 import (
 	"context"
@@ -17,22 +15,22 @@ import (
 	"github.com/ringctl/ringctl/internal/support/kubeapi"
 )
 
-// Reason is the reason of a shutdown.
-type Reason int
+// stopReason says why Kubernetes stops a pod. Only the last owner of data that is scaled away has to hand it over.
+type stopReason int
 
 const (
-	// Restart is the default: an upgrade, an eviction, or an unknown reason. The pod comes back.
-	Restart Reason = iota
-	// ScaleDown removes the pod for good while others stay.
-	ScaleDown
-	// Uninstall removes all pods of the StatefulSet.
-	Uninstall
+	// restart is the default: an upgrade, an eviction, or an unknown reason. The pod comes back.
+	restart stopReason = iota
+	// scaleDown removes the pod for good while others stay.
+	scaleDown
+	// uninstall removes all pods of the StatefulSet.
+	uninstall
 )
 
-func (r Reason) String() string { return [...]string{"restart", "scale-down", "uninstall"}[r] }
+func (r stopReason) String() string { return [...]string{"restart", "scale-down", "uninstall"}[r] }
 
-// Pod is the pod in which this process runs.
-type Pod struct {
+// ownPod is the pod in which this process runs.
+type ownPod struct {
 	// URL is the base URL of the API server.
 	URL string
 	// Namespace and Name identify the pod. Its StatefulSet has the same name without the number at the end.
@@ -42,9 +40,9 @@ type Pod struct {
 	HTTP      *http.Client
 }
 
-// Open returns the pod of this process. It is nil outside Kubernetes and in pods without credentials. An error means that the
+// openPod returns the pod of this process. It is nil outside Kubernetes and in pods without credentials. An error means that the
 // credentials do not permit to read the StatefulSet.
-func Open(ctx context.Context, name string) (*Pod, error) {
+func openPod(ctx context.Context, name string) (*ownPod, error) {
 	host := os.Getenv("KUBERNETES_SERVICE_HOST")
 	if _, err := os.Stat(filepath.Join(kubeapi.ServiceAccount, "namespace")); host == "" || err != nil {
 		return nil, nil //nolint:nilerr,nilnil // documented
@@ -55,7 +53,7 @@ func Open(ctx context.Context, name string) (*Pod, error) {
 		return nil, fmt.Errorf("kubernetes: %w", err)
 	}
 	api.HTTP.Timeout = 5 * time.Second
-	p := &Pod{URL: api.URL, Namespace: namespace, Name: name, TokenFile: api.TokenFile, HTTP: api.HTTP}
+	p := &ownPod{URL: api.URL, Namespace: namespace, Name: name, TokenFile: api.TokenFile, HTTP: api.HTTP}
 	if _, err := p.statefulSet(ctx); err != nil {
 		return nil, err
 	}
@@ -63,24 +61,24 @@ func Open(ctx context.Context, name string) (*Pod, error) {
 }
 
 // Reason returns the reason why this pod is asked to stop now. A nil pod always restarts.
-func (p *Pod) Reason(ctx context.Context) Reason {
+func (p *ownPod) Reason(ctx context.Context) stopReason {
 	if p == nil {
-		return Restart
+		return restart
 	}
 	s, err := p.statefulSet(ctx)
 	switch {
 	case errors.Is(err, errGone) || err == nil && s.Metadata.DeletionTimestamp != "":
-		return Uninstall
+		return uninstall
 	case err != nil || s.Spec.Replicas == nil:
-		return Restart
+		return restart
 	case *s.Spec.Replicas == 0:
-		return Uninstall
+		return uninstall
 	}
 	_, number, _ := cutNumber(p.Name)
 	if number >= s.Spec.Ordinals.Start+*s.Spec.Replicas {
-		return ScaleDown
+		return scaleDown
 	}
-	return Restart
+	return restart
 }
 
 type statefulSet struct {
@@ -98,7 +96,7 @@ type statefulSet struct {
 // errGone reports a StatefulSet that does not exist, or a revoked permission to read it: both are removed together.
 var errGone = errors.New("the StatefulSet is gone")
 
-func (p *Pod) statefulSet(ctx context.Context) (*statefulSet, error) {
+func (p *ownPod) statefulSet(ctx context.Context) (*statefulSet, error) {
 	name, _, ok := cutNumber(p.Name)
 	if !ok {
 		return nil, fmt.Errorf("kubernetes: pod %s does not belong to a StatefulSet", p.Name)
