@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
@@ -49,6 +50,8 @@ var errOtherCluster = errors.New("it belongs to a cluster with another bucket")
 type kin struct {
 	Identity
 	own string
+	// hasMetCopy says that a seed with the marks of this node has had another storage.
+	hasMetCopy atomic.Bool
 
 	mu    sync.Mutex
 	marks map[string]bool

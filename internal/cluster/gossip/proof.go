@@ -15,8 +15,9 @@ import (
 //
 // So a node adds a probe to its storage, and requests an exchange of state under that mark alone. The other node then
 // reads its storage, as for any unknown mark, and responds only if it finds the probe there. An address that no
-// operator has named is joined only with that proof. A seed is joined unless there is proof of the opposite, because a
-// cluster must be able to start while its storage fails.
+// operator has named is joined only with that proof. A seed is joined without it if the storage fails, because a cluster
+// must be able to start then. That ends once a seed has turned out to use a copy: staging with the join_members of
+// production tries again and again, and must not get in while production restarts or cannot read its bucket.
 
 // storageVerdict holds the result of comparing the storage of another node with the storage of this node.
 type storageVerdict int
@@ -30,7 +31,7 @@ const (
 const (
 	// proofTimeout bounds a proof, which makes three requests to the storage in a row.
 	proofTimeout = 15 * time.Second
-	// doubtTimeout bounds the delay of a start for a proof that could only contradict equal marks.
+	// doubtTimeout bounds the delay of a start for writing a probe that could only contradict equal marks.
 	doubtTimeout = 3 * time.Second
 )
 
@@ -85,23 +86,46 @@ func checksMarks(view *View) bool {
 	return len(alive) > 0 && len(marksOf(alive)) == len(alive) // it is known by another address
 }
 
-// checkSeed returns an error if the seed that has returned a view has another storage.
+// checkSeed returns an error unless this node may join the seed that has returned a view.
 func (c *Cluster) checkSeed(ctx context.Context, view *View) error {
+	if c.kin == nil {
+		return nil
+	}
 	marks := marksOf(view.Nodes)
-	if c.kin == nil || len(marks) == 0 {
+	needsProof := c.kin.hasMetCopy.Load()
+	if len(marks) == 0 && !needsProof {
 		return nil
 	}
-	timeout := proofTimeout
-	if c.kin.has(marks) {
-		timeout = doubtTimeout
-	}
-	ctx, cancel := context.WithTimeout(ctx, timeout)
+	ctx, cancel := context.WithTimeout(ctx, proofTimeout)
 	defer cancel()
-	verdict := c.compareStorage(ctx, view)
-	if verdict == storageSame || (verdict == storageUnknown && c.kin.knowsSince(ctx, time.Now(), marks)) {
+	looksAlike := c.kin.has(marks)
+	if looksAlike && !needsProof && !c.kin.canProbe(ctx) {
 		return nil
+	}
+	switch c.compareStorage(ctx, view) {
+	case storageSame:
+		return nil
+	case storageDiffers:
+		if looksAlike {
+			c.kin.hasMetCopy.Store(true)
+		}
+	case storageUnknown:
+		if !needsProof && c.kin.knowsSince(ctx, time.Now(), marks) {
+			return nil
+		}
 	}
 	return otherClusterAt(view.From)
+}
+
+// canProbe reports whether the storage takes a probe without much delay. The next call of Probe returns the same one.
+func (k *kin) canProbe(ctx context.Context) bool {
+	if k.Probe == nil {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(ctx, doubtTimeout)
+	defer cancel()
+	_, err := k.Probe(ctx)
+	return err == nil
 }
 
 // joinSeed joins the node at an address that the configuration names, unless that node has another storage.

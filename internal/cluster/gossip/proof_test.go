@@ -71,3 +71,34 @@ func TestANodeJoinsOnlyNodesWithItsStorage(t *testing.T) {
 		}
 	}
 }
+
+func TestANodeThatHasMetACopyJoinsOnlyWithProof(t *testing.T) {
+	for name, fail := range map[string]func(production, staging *probedStorage){
+		"production cannot read its storage": func(production, _ *probedStorage) { production.isUnlisted = true },
+		"staging cannot write to its copy":   func(_, staging *probedStorage) { staging.isReadOnly = true },
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			nw := simLAN(t)
+			production := &probedStorage{ids: []string{"1"}}
+			cfg := identityConfig("a", "10.0.0.1", "X", []string{"1"})
+			cfg.Identity = production.identity()
+			first := start(t, cfg, host{nw, "10.0.0.1"})
+
+			staging := &probedStorage{ids: []string{"1"}}
+			cfg = identityConfig("b", "10.0.0.2", "X", []string{"1"})
+			cfg.Identity = staging.identity()
+			second := start(t, cfg, host{nw, "10.0.0.2"})
+			synctest.Wait()
+
+			production.mu.Lock()
+			staging.mu.Lock()
+			fail(production, staging)
+			staging.mu.Unlock()
+			production.mu.Unlock()
+			joined, err := second.joinSeed(t.Context(), "10.0.0.1:7946")
+			if joined || !errors.Is(err, errOtherCluster) || len(first.Members()) != 1 {
+				t.Errorf("%s: got %d members and %v, want a refusal", name, len(first.Members()), err)
+			}
+		})
+	}
+}

@@ -31,6 +31,7 @@ func (w *world) roll(s step) {
 			w.loseDisk(old)
 			w.removeSafely([]*node{old})
 		} else if s.option("order") == "" {
+			w.loseSecondDisk(old)
 			w.terminate([]*node{old})
 			w.sleep(time.Second)
 		}
@@ -41,6 +42,7 @@ func (w *world) roll(s step) {
 			isReady = w.awaitReady([]*node{next})
 		}
 		if old.condition == running && isReady {
+			w.loseSecondDisk(old)
 			w.terminate([]*node{old})
 		}
 		if old.condition == stopping {
@@ -65,6 +67,15 @@ func (w *world) roll(s step) {
 		if s.option("then") == "forget" {
 			w.forgetNode(n)
 		}
+	}
+}
+
+// loseSecondDisk notes that a node is about to lose its disk without an upload, if the others may not have made up for
+// its earlier disk yet. Two lost disks of one instance count as two replicas; see decision 0032.
+func (w *world) loseSecondDisk(n *node) {
+	if w.layout.noFlush && slices.Contains(w.promises.wiped, n) {
+		w.loseDisk(n)
+		w.reassess()
 	}
 }
 
