@@ -39,22 +39,36 @@ func FailedIn(ctx context.Context, api API, r Range) string {
 	return markedFailure
 }
 
+// scanPatience is the time after which no further part of a long range is scanned for unmarked failures.
+const scanPatience = 3 * time.Second
+
 // countUnmarked runs a query that counts unmarked failures. The other figures are worth showing without them, so an
-// error only makes the result partial.
+// error only makes the result partial. Several series may have the same labels, and then add up.
 //
-// No summary has status codes, so a server may refuse to scan a long range that it answers otherwise. The end of the
-// range then shows whether the senders leave failures unmarked at all. Only if they do, the result is partial.
+// No summary has status codes, so a server may refuse to scan a long range that it answers otherwise. The range is
+// then scanned in parts, the newest first. If that takes too long, the result names the time that it lacks.
 func (s *session) countUnmarked(ctx context.Context, query string, step time.Duration) []Series {
+	const subject = "the 5xx of servers that set no status"
 	found, err := s.series(ctx, query, step)
 	if limit := LongestRange(err); limit > 0 {
-		end := newSession(s.api, Range{s.end.Add(-limit / 2), s.end}) // half, because a server adds steps at both ends
-		found, err = end.series(ctx, query, step)
-		if hasCounts(found) {
-			s.miss("the 5xx of servers that set no status, before " + end.start.UTC().Format(time.RFC3339))
+		n := int(s.end.Sub(s.start)/(limit/2)) + 1 // half, because a server adds steps at both ends
+		began := time.Now()
+		for _, r := range slices.Backward(Range{s.start, s.end}.cut(n, max(step, time.Second))) {
+			if time.Since(began) > scanPatience {
+				s.miss(subject + ", before " + r.End.UTC().Format(time.RFC3339) + "; use a shorter range")
+				break
+			}
+			part := newSession(s.api, r)
+			var some []Series
+			if some, err = part.series(ctx, query, step); err != nil {
+				break
+			}
+			found = append(found, some...)
+			s.miss(part.missing...)
 		}
 	}
 	if err != nil {
-		s.miss("the 5xx of servers that set no status (" + err.Error() + ")")
+		s.miss(subject + " (" + err.Error() + ")")
 	}
 	return found
 }

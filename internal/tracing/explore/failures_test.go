@@ -39,12 +39,12 @@ func TestAServersUnmarked5xxIsAFailure(t *testing.T) {
 		if len(list.Rows) != 1 || list.Rows[0].Errors != int64(want) {
 			t.Errorf("%s: got %+v, want %d errors", tenant, list.Rows, want)
 		}
-		week := explore.Range{Start: within.End.Add(-7 * 24 * time.Hour), End: within.End}
+		week := explore.Range{Start: within.End.Add(-2 * 24 * time.Hour), End: within.End.Add(5 * 24 * time.Hour)}
 		o, err := explore.Survey(t.Context(), api, explore.SurveyRequest{Range: week})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if o.Total.Errors != int64(want) || o.Partial != (want > 1) {
+		if o.Total.Errors != int64(want) || o.Partial {
 			t.Errorf("%s: got %d errors in a week, which is too long for a scan, and %q missing", tenant, o.Total.Errors,
 				o.Missing)
 		}
