@@ -1185,6 +1185,12 @@ paths:
           required: false
           schema:
             type: string
+        - description: 'For a client that only collects IDs: in a large bucket, spans far from the time range then count neither for the order nor for the counts of a trace that has its root.'
+          in: query
+          name: quick
+          required: false
+          schema:
+            type: boolean
         - description: The largest number of spans per span set.
           in: query
           name: spss

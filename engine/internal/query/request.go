@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/query/dedup"
+	"github.com/ringctl/ringctl/engine/internal/query/internal/planner"
 	"github.com/ringctl/ringctl/engine/internal/query/metrics"
 	"github.com/ringctl/ringctl/engine/internal/query/search"
 	"github.com/ringctl/ringctl/engine/internal/query/tags"
@@ -96,16 +97,27 @@ func (q *Request) TimeRange() (start, end int64) {
 	return dedup.Widen(start, end, q.Margin)
 }
 
+// TraceUse returns what the query of the request needs of the other spans of a trace, apart from the order of a search.
+func (q *Request) TraceUse(ctx context.Context) planner.TraceUse {
+	switch {
+	case q.Search != nil:
+		return metrics.TraceUse(q.Search.Query)
+	case q.Metrics != nil:
+		return metrics.TraceUse(q.Metrics.Query)
+	case q.Tags != nil:
+		return q.Tags.TraceUse(ctx)
+	case q.TagValues != nil:
+		return q.TagValues.TraceUse(ctx)
+	}
+	return planner.TraceUse{}
+}
+
 // NeededMargin returns the value for Margin. It is 0 if the parts of a trace can be evaluated apart.
 func (q *Request) NeededMargin(ctx context.Context) time.Duration {
 	switch {
-	case q.Metrics != nil:
-		return q.Metrics.Margin()
-	case q.Tags != nil:
-		return q.Tags.Margin(ctx)
-	case q.TagValues != nil:
-		return q.TagValues.Margin(ctx)
-	case q.Search != nil && NeedsWholeTraces(q.Search.Query):
+	case q.Search == nil:
+		return q.TraceUse(ctx).Margin()
+	case NeedsWholeTraces(q.Search.Query):
 		return search.Margin
 	}
 	return 0

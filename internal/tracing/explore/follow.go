@@ -159,6 +159,7 @@ func (a *Arrivals) KeepLast(n int) {
 func (s *session) search(ctx context.Context, query string, limit, spans int) ([]Summary, []MatchedSpan, error) {
 	var found SearchResponse
 	params := url.Values{"q": {query}, "limit": {strconv.Itoa(limit)}, "spss": {strconv.Itoa(spans)}}
+	params.Set("quick", "true") // spares tempod a lookup in its old blocks for each trace that has its root
 	if err := s.get(ctx, "/api/search", params, &found); err != nil {
 		return nil, nil, err
 	}

@@ -34,6 +34,7 @@ func (c *comparer) sample(ctx context.Context, condition string, from, to time.T
 	parts, err := inParts(ctx, c, Range{from, to}, func(ctx context.Context, part Range) (*SearchResponse, error) {
 		found := &SearchResponse{}
 		params := url.Values{"q": {query}, "limit": {limit}, "spss": {strconv.Itoa(sampledSpansPerTrace)}}
+		params.Set("quick", "true")
 		return found, c.get(ctx, "/api/search", part.addTo(params), found)
 	})
 	if err != nil {

@@ -95,6 +95,7 @@ func (e *Exporter) Cover(ctx context.Context, c *Coverage, limit int, begin func
 // Without cursors, it repeats the search with larger pages until one is not full.
 func (e *Exporter) Query(ctx context.Context, s Search, limit int) error {
 	if s.Order == "" && !HasOrder(s.Query) {
+		s.IsQuick = true // the order only serves the cursor
 		can, err := e.Client.CanOrder(ctx)
 		if err != nil {
 			return err

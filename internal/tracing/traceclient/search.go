@@ -34,6 +34,9 @@ type Search struct {
 	Cursor string
 	// Spans is how many matching spans of each spanset the result has; 0 is 1.
 	Spans int
+	// IsQuick is for a caller that only collects the IDs of all matches. tempod then orders the traces by their spans
+	// near the range, which costs less in a large bucket.
+	IsQuick bool
 	// NamesRootless applies [explore.NameRootless] to the result, which takes a lookup for each such trace.
 	NamesRootless bool
 }
@@ -90,6 +93,9 @@ func (c *Client) Search(ctx context.Context, s Search) (*Results, error) {
 	}
 	params := searchParams(query, start, end, s.Limit)
 	params.Set("spss", strconv.Itoa(max(s.Spans, 1)))
+	if s.IsQuick {
+		params.Set("quick", "true")
+	}
 	if ordered { // also an empty one, without which tempod returns no cursor
 		params.Set("cursor", cursor)
 	}

@@ -132,6 +132,7 @@ func (o *tracesDeleteOptions) eachMatch(
 		return err
 	}
 	s.Order, s.Limit, s.IsPage = "oldest", deletePage, true
+	s.IsQuick = true
 	progress := o.newTransferProgress("")
 	defer progress.clear()
 	coverage, begin, err := o.within.cover(ctx, api, s, progress)

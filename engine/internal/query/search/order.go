@@ -73,13 +73,14 @@ func (o Order) Merge(into, from *Result, limit, spansPerSet int) {
 		return
 	}
 	into.Merge(from, 0, spansPerSet)
-	o.sort(into)
+	o.Sort(into)
 	if limit > 0 && len(into.Traces) > limit {
 		into.Traces = into.Traces[:limit]
 	}
 }
 
-func (o Order) sort(r *Result) {
+// Sort puts the traces of a result in the order.
+func (o Order) Sort(r *Result) {
 	slices.SortFunc(r.Traces, func(a, b Trace) int { return o.Position(&a).compare(o.Position(&b)) })
 	r.seen = nil
 }

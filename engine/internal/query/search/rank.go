@@ -39,7 +39,7 @@ func (p *Plan) searchInOrder(ctx context.Context, sources []columnar.Source, run
 	if err != nil {
 		return nil, err
 	}
-	p.req.Order.sort(res)
+	p.req.Order.Sort(res)
 	r.stats.Bytes, r.stats.Reads = r.stats.Bytes+res.Stats.Bytes, r.stats.Reads+res.Stats.Reads
 	res.Stats = r.stats
 	res.AddGaps(r.gaps...)

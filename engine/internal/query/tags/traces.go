@@ -2,9 +2,9 @@ package tags
 
 import (
 	"context"
-	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/query/dedup"
+	"github.com/ringctl/ringctl/engine/internal/query/internal/planner"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
@@ -16,35 +16,22 @@ type Traces struct {
 	IDs                       []dedup.IDRange
 }
 
-// Margin returns the time around the range in which the request reads further spans of its traces. It is 0 if the parts
-// of a trace can be evaluated apart, and for malformed requests.
-func (r *Request) Margin(ctx context.Context) time.Duration {
+// TraceUse returns what the request needs of the other spans of a trace. That is nothing for a malformed request.
+func (r *Request) TraceUse(ctx context.Context) planner.TraceUse {
 	f, err := newFilter(ctx, r.Query, 0, 0)
 	if err != nil {
-		return 0
+		return planner.TraceUse{}
 	}
-	return f.use.Margin()
+	return f.use
 }
 
-// Margin is [Request.Margin] for values.
-func (r *ValuesRequest) Margin(ctx context.Context) time.Duration {
+// TraceUse is [Request.TraceUse] for values.
+func (r *ValuesRequest) TraceUse(ctx context.Context) planner.TraceUse {
 	_, f, err := r.compile(ctx)
 	if err != nil {
-		return 0
+		return planner.TraceUse{}
 	}
-	return f.use.Margin()
-}
-
-// JoinsSpans reports whether the request needs more of whole traces than a test for root spans.
-func (r *Request) JoinsSpans(ctx context.Context) bool {
-	f, err := newFilter(ctx, r.Query, 0, 0)
-	return err == nil && f.use.JoinsSpans()
-}
-
-// JoinsSpans is [Request.JoinsSpans] for values.
-func (r *ValuesRequest) JoinsSpans(ctx context.Context) bool {
-	_, f, err := r.compile(ctx)
-	return err == nil && f.use.JoinsSpans()
+	return f.use
 }
 
 // ListsFields reports whether the request may use [columnar.Info.Fields], to skip segments without its key.

@@ -131,8 +131,8 @@ func (c *continuation) check(f *Frontend, w timeRange, leaveOut bool) *query.Ope
 }
 
 // checkBatches looks up new batches in the blocks in which no earlier query has, and returns the traces that stay open.
-func (l *locator) checkBatches(ctx context.Context, open query.OpenTraces) (query.OpenTraces, error) {
-	c, groups := l.plan.continuation, map[checkedBlocks][]query.TraceBatch{}
+func (l *locator) checkBatches(ctx context.Context, c *continuation, open query.OpenTraces) (query.OpenTraces, error) {
+	groups := map[checkedBlocks][]query.TraceBatch{}
 	for _, b := range open.New {
 		before := checkedBlocks{c.known[b.Key].blocks, b.InBlock}
 		groups[before] = append(groups[before], b)
@@ -188,8 +188,8 @@ func (s *session) checkContinued(ctx context.Context, p *jobPlan, response *quer
 		return nil
 	}
 	response.Open = query.OpenTraces{}
-	l := &locator{s: s, plan: p, queriers: queriers, response: response}
-	open, err := l.checkBatches(ctx, listed)
+	l := s.locatorFor(p, queriers, response)
+	open, err := l.checkBatches(ctx, c, listed)
 	switch {
 	case err != nil:
 		return err
@@ -226,7 +226,7 @@ func (s *session) runContinued(ctx context.Context, p *jobPlan, m *merger, queri
 	if m.sum != nil {
 		open, m.sum.Open = m.sum.Open.All(), query.OpenTraces{}
 	}
-	l := &locator{s: s, plan: p, queriers: queriers, response: m.sum}
+	l := s.locatorFor(p, queriers, m.sum)
 	found, err := l.locate(ctx, lookup{ids: open, blocks: old})
 	if err != nil {
 		return err
@@ -275,13 +275,25 @@ type locations map[string][]trace.ID
 
 func (l locations) traces() []trace.ID { return query.MergeIDs(slices.Collect(maps.Values(l))...) }
 
-// locator looks up traces on the queriers that read them for the plan, whose caches have the IDs.
+// locator looks up traces on the queriers that read them for a plan, whose caches have the IDs.
 type locator struct {
-	s        *session
-	plan     *jobPlan
-	queriers []string
-	response *query.Response // gets the gaps
-	failed   bool            // some lookup has left a gap
+	s          *session
+	tenant     string
+	shares     [][]dedup.IDRange
+	firstBlock string // see querierOfShare
+	queriers   []string
+	response   *query.Response // gets the gaps
+	failed     bool            // some lookup has left a gap
+}
+
+func (s *session) locatorFor(p *jobPlan, queriers []string, response *query.Response) *locator {
+	l := &locator{
+		s: s, tenant: p.continuation.req.Tenant, shares: p.continuation.shares, queriers: queriers, response: response,
+	}
+	if len(p.old) > 0 {
+		l.firstBlock = p.old[0].ID
+	}
+	return l
 }
 
 // lookupJob is one share of a lookup.
@@ -294,7 +306,7 @@ type lookupJob struct {
 
 // locate runs some lookups at once, and returns the result of each.
 func (l *locator) locate(ctx context.Context, lookups ...lookup) ([]locations, error) {
-	shares, memory := l.plan.continuation.shares, l.s.results.Part()
+	shares, memory := l.shares, l.s.results.Part()
 	defer memory.Release()
 	ctx, cancel := context.WithCancel(budget.NewContext(ctx, memory))
 	defer cancel()
@@ -309,10 +321,10 @@ func (l *locator) locate(ctx context.Context, lookups ...lookup) ([]locations, e
 			if len(job.Locate) == 0 || len(x.blocks) == 0 {
 				continue
 			}
-			job.Tenant, job.Blocks = l.plan.continuation.req.Tenant, blockIDs(x.blocks)
+			job.Tenant, job.Blocks = l.tenant, blockIDs(x.blocks)
 			job.Search = &search.Request{Query: "{ false }", Tenant: job.Tenant, Limit: 1}
 			job.Search.Start, job.Search.End = x.within.start, x.within.end
-			preferred := querierOfShare(n, len(shares), l.plan.old[0].ID, l.queriers)
+			preferred := querierOfShare(n, len(shares), l.firstBlock, l.queriers)
 			running++
 			l.s.startJob(
 				func() { job.response, job.err = l.s.f.runJob(ctx, l.queriers, preferred, &job.Job) },

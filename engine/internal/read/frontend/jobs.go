@@ -76,10 +76,10 @@ func (s *session) plan(req query.Request, w timeRange, queriers []string, late l
 	req.WholeTraces = req.WholeTraces || req.Margin > 0
 	var near timeRange
 	near.start, near.end = dedup.Widen(w.start, w.end, req.Margin)
-	if !s.listsAllBlocks {
+	if s.skippedFar == nil {
 		p.window = near
 	}
-	listed := p.list(f.blocks, req.Tenant)
+	listed := withoutBlocks(p.list(f.blocks, req.Tenant), s.skippedFar)
 	blocks := s.selectBlocks(&req, listed, &p)
 	p.blocks, p.blockBytes = len(blocks), sizeOf(blocks)
 

@@ -66,7 +66,7 @@ func combineSearch(q string, tags []tag, shortest, longest time.Duration) (strin
 func (p *params) otherTags() []tag {
 	known := []string{
 		"q", "tags", "minDuration", "maxDuration", "limit", "spss", "start", "end", "since", "skip_ast_transformations",
-		partialParam, cursorParam,
+		partialParam, cursorParam, quickParam,
 	}
 	var tags []tag
 	for key, values := range p.Values {

@@ -22,19 +22,10 @@ const (
 // traces that a request needs or lists with their spans in other places.
 func (s *session) runNewestFirst(req query.Request, w timeRange) (*result, error) {
 	switch {
-	case s.joinsSpans(&req):
+	case s.joinsSpans(&req), req.Search != nil && query.NeedsWholeTraces(req.Search.Query):
 		return s.runOnWholeTraces(req, w)
 	case req.Search == nil:
 		return s.runTenant(req, w)
-	case query.NeedsWholeTraces(req.Search.Query): // it tests for roots or has an order, and reads its margin
-		if s.farBlocks(req.Tenant, w.withMargin()).bytes <= cheapFarBytes {
-			return s.runOnWholeTraces(req, w)
-		}
-		found, err := s.runTenant(req, w)
-		if err != nil {
-			return nil, err
-		}
-		return found, s.completeFromFar(req, w.withMargin(), found)
 	}
 	defer s.streamCompleteTraces(req, w)()
 	found := s.searchNewest(req, w)

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/ringctl/ringctl/engine/internal/query"
+	"github.com/ringctl/ringctl/engine/internal/query/metrics"
 	"github.com/ringctl/ringctl/engine/internal/query/querytest"
 	"github.com/ringctl/ringctl/engine/internal/query/search"
 	"github.com/ringctl/ringctl/internal/spans/trace"
@@ -52,7 +53,7 @@ func sortedMatches(t *testing.T, otlp [][]byte, text string, order search.Order,
 	if q.Pipeline == nil {
 		return nil, false
 	}
-	matches, err := reference.TracesWithin(q, testsWholeTraces(text), w.start, w.end)
+	matches, err := reference.TracesWithin(q, metrics.TraceUse(text).JoinsSpans(), w.start, w.end)
 	if err != nil {
 		return nil, false
 	}

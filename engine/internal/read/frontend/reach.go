@@ -1,213 +1,259 @@
 package frontend
 
 import (
+	"fmt"
 	"slices"
 
 	"google.golang.org/grpc/codes"
 
 	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/engine/internal/query/dedup"
-	"github.com/ringctl/ringctl/engine/internal/query/metrics"
 	"github.com/ringctl/ringctl/engine/internal/query/search"
 	"github.com/ringctl/ringctl/engine/internal/support/gap"
 	"github.com/ringctl/ringctl/internal/spans/trace"
-	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
 
-// A trace may last for days, and nothing in its spans shows that it has further ones. So the far blocks of a request,
-// which lie outside its time range, can change its result. There are two ways to consult them:
+// A trace may last for days. So the far blocks of a request, which lie outside its time range and margin, can change
+// its result. A plan that lists a far block reads its trace IDs, and the spans of the traces that it shares with the
+// range. A small bucket is listed whole. In a large one, the request first runs without the far blocks, and again only
+// if some of them can matter:
 //
-//   - A request that needs whole traces lists all blocks. Jobs read only the trace IDs of the far ones, and the spans
-//     of the few traces that these share with the range. If there are too many, the result is marked instead.
-//   - The traces that a search lists are few, so they are looked up by their IDs, however much is stored.
+//   - Every span begins after the root of its trace has begun. So a trace with spans in an earlier block either shows
+//     no root near the range, or a root that has begun before the margin. Only these traces are looked up.
+//   - Nothing shows that a trace continues later, for example in the consumer of a queue. So a request that depends on
+//     such spans lists all later blocks. Most requests are about the present, and have none.
+//
+// The result is marked if that takes too many lookups or blocks.
 
 const (
-	// Far blocks are compared with the range up to the size smallScan, or farShare times that of the other blocks. The
-	// trace IDs take about a thirtieth of a block.
+	// A plan lists far blocks up to the size smallScan, or farShare times that of the other blocks. The trace IDs take
+	// about a thirtieth of a block.
 	farShare = 4
-	// cheapFarBytes is the size up to which they are also compared for the order of a search and for its test for roots.
+	// cheapFarBytes is the size up to which all of them are listed for the order of a search and for its test for roots.
 	// User interfaces send these searches all the time.
 	cheapFarBytes = 256 << 20
-	// maxLookedUp bounds the listed traces that are looked up in far blocks which are too large for that. Each takes a
-	// request to every trace index.
+	// maxLookedUp bounds the traces that are looked up in far blocks which are too large to list. Each takes a request
+	// to every trace index.
 	maxLookedUp = 1000
 )
 
-// farBlocks describes the blocks outside a time range.
+// farBlocks holds the blocks outside a time range.
 type farBlocks struct {
-	count, all       int // far blocks, and all blocks
-	bytes, nearBytes int64
-	hasLater         bool
+	blocks   []Block
+	from     int64 // the start of the range
+	all      int   // the number of all blocks
+	maxBytes int64 // of the far blocks that a plan may list
 }
 
-func (s *session) farBlocks(tenantID string, w timeRange) (far farBlocks) {
+func (s *session) farBlocks(tenantID string, w timeRange) farBlocks {
 	if w == (timeRange{}) {
-		return far
+		return farBlocks{}
 	}
 	all, _ := s.f.blocks.Overlapping(tenantID, 0, 0) // the plan reports what the list lacks
 	near, _ := s.f.blocks.Overlapping(tenantID, w.start, w.end)
-	far = farBlocks{count: len(all) - len(near), all: len(all), nearBytes: sizeOf(near)}
-	far.bytes = sizeOf(all) - far.nearBytes
-	far.hasLater = w.end != 0 && slices.ContainsFunc(all, func(b Block) bool { return b.End > w.end })
-	return far
+	return farBlocks{
+		blocks: withoutBlocks(all, setOf(near)), from: w.start, all: len(all),
+		maxBytes: max(smallScan, farShare*sizeOf(near)),
+	}
 }
 
-func (far farBlocks) canCompare() bool { return far.bytes <= max(smallScan, farShare*far.nearBytes) }
+func (far farBlocks) canList() bool { return sizeOf(far.blocks) <= far.maxBytes }
+
+// later returns the blocks whose spans have ended or arrived since the range has begun. The arrival covers a span whose
+// clock is hours behind that of its parent.
+func (far farBlocks) later() []Block {
+	return slices.DeleteFunc(slices.Clone(far.blocks), func(b Block) bool { return max(b.End, b.Received) < far.from })
+}
+
+func setOf(blocks []Block) map[string]bool {
+	ids := make(map[string]bool, len(blocks))
+	for _, b := range blocks {
+		ids[b.ID] = true
+	}
+	return ids
+}
+
+func withoutBlocks(blocks []Block, ids map[string]bool) []Block {
+	return slices.DeleteFunc(slices.Clone(blocks), func(b Block) bool { return ids[b.ID] })
+}
 
 func (w timeRange) withMargin() timeRange {
 	w.start, w.end = dedup.Widen(w.start, w.end, search.Margin)
 	return w
 }
 
-// runOnWholeTraces is runTenant for a request that needs all spans of its traces.
+// runOnWholeTraces is runTenant for a request that needs more of its traces than the spans in its range.
 func (s *session) runOnWholeTraces(req query.Request, w timeRange) (*result, error) {
 	far := s.farBlocks(req.Tenant, w.withMargin())
-	reason := "too much is stored there to search it for them; a longer range includes more"
-	if far.canCompare() && !s.f.limitsTagBlocks(&req, far.all) {
-		found, err := s.runOnAllBlocks(req, w, far)
-		// A far block must not fail a query that does without it, so its damage or its size only leaves a mark.
-		isUnreadable := err == nil && slices.ContainsFunc(found.Gaps(), func(g gap.Gap) bool {
-			return g.Code == gap.Unreadable
-		})
-		if far.count == 0 || (!isUnreadable && codeOf(err) != codes.ResourceExhausted) {
+	if len(far.blocks) == 0 {
+		return s.runSkipping(req, w, nil)
+	}
+	defer s.pauseStreaming()() // an attempt may be discarded
+	isSmall := sizeOf(far.blocks) <= cheapFarBytes || (s.joinsSpans(&req) && far.canList())
+	if isSmall {
+		if found, err := s.runWithFarBlocks(req, w, far, far.blocks); found != nil || err != nil {
 			return found, err
 		}
-		s.jobs.Wait()
-		reason = "the query cannot read all blocks of those times"
 	}
-	if req.Search != nil { // its traces may still change
-		defer s.pauseStreaming()()
+	near, err := s.runSkipping(req, w, far.blocks)
+	if err == nil {
+		err = s.completeFromFar(req, w.withMargin(), near)
 	}
-	found, err := s.runTenant(req, w)
-	if err != nil || far.count <= 0 {
-		return found, err
+	if err != nil || s.isCertain(&req, near) {
+		return near, err
 	}
-	if req.Search != nil {
-		if err := s.completeFromFar(req, w.withMargin(), found); err != nil {
-			return nil, err
+	needed, obstacle, err := s.neededFarBlocks(&req, w, far)
+	switch {
+	case err != nil:
+		return nil, err
+	case obstacle != "":
+	case len(needed) == 0:
+		return near, nil
+	default:
+		found, err := s.runWithFarBlocks(req, w, far, needed)
+		if found != nil {
+			err = s.completeFromFar(req, w.withMargin(), found)
 		}
+		if found != nil || err != nil {
+			return found, err
+		}
+		obstacle = "the query cannot read all blocks of those times"
 	}
-	if mayMissMatches(&req, found) {
-		found.AddGaps(gap.New(gap.Unjoined, "spans that lie more than %.0f minutes outside the time range, because %s",
-			search.Margin.Minutes(), reason))
-	}
-	return found, nil
+	near.AddGaps(gap.New(gap.Unjoined, "spans that lie more than %.0f minutes outside the time range, because %s",
+		search.Margin.Minutes(), obstacle))
+	return near, nil
 }
 
-func (s *session) runOnAllBlocks(req query.Request, w timeRange, far farBlocks) (*result, error) {
-	if far.count > 0 { // the attempt may be discarded
-		defer s.pauseStreaming()()
-	}
-	s.listsAllBlocks = true
-	defer func() { s.listsAllBlocks = false }()
+// runSkipping is runTenant with the recent data and the blocks of any time, except for some far blocks.
+func (s *session) runSkipping(req query.Request, w timeRange, skipped []Block) (*result, error) {
+	s.skippedFar = setOf(skipped)
+	defer func() { s.skippedFar = nil }()
 	return s.runTenant(req, w)
 }
 
-// mayMissMatches reports whether far spans could change what a request matches. A search without an order may return
-// any matching traces, so it lacks none if it has reached its limit with traces that are known to match.
-func mayMissMatches(req *query.Request, found *result) bool {
+// runWithFarBlocks is runTenant with some of the far blocks. A far block must not fail a query that does without it,
+// so there is neither a result nor an error if the blocks are damaged or too large.
+func (s *session) runWithFarBlocks(req query.Request, w timeRange, far farBlocks, needed []Block) (*result, error) {
+	if s.f.limitsTagBlocks(&req, far.all-len(far.blocks)+len(needed)) {
+		return nil, nil
+	}
+	found, err := s.runSkipping(req, w, withoutBlocks(far.blocks, setOf(needed)))
+	isUnreadable := err == nil && slices.ContainsFunc(found.Gaps(), func(g gap.Gap) bool {
+		return g.Code == gap.Unreadable
+	})
+	if isUnreadable || codeOf(err) == codes.ResourceExhausted {
+		s.jobs.Wait()
+		return nil, nil
+	}
+	return found, err
+}
+
+// isCertain reports whether far blocks cannot change a search whose listed traces are completed from them.
+func (s *session) isCertain(req *query.Request, found *result) bool {
+	q := req.Search
+	if q == nil {
+		return false
+	}
+	isFull := len(found.Search.Traces) >= q.Limit
 	switch {
-	case req.Metrics != nil:
-		return testsWholeTraces(req.Metrics.Query)
-	case req.Search != nil:
-		isFull := req.Search.Order == "" && len(found.Search.Traces) >= req.Search.Limit
-		return !isFull && testsWholeTraces(req.Search.Query)
+	case req.TraceUse(s.ctx).JoinsSpans(): // further traces may match, but a search without an order may return any
+		return isFull && q.Order == ""
+	case q.Order == "" || s.isQuick:
+		return true
+	case q.After != nil || found.page == nil: // a trace may have moved here from another page
+		return false
+	case !isFull: // it lists all matches
+		q.Order.Sort(found.Search)
+		return true
 	}
-	return true
+	// Far spans only make a trace older, so they cannot bring another trace before the newest ones.
+	hasStayed := func(a, b search.Trace) bool { return a.ID == b.ID && a.Start == b.Start }
+	return q.Order == search.Newest && slices.EqualFunc(found.page, found.Search.Traces, hasStayed)
 }
 
-func testsWholeTraces(text string) bool {
-	q, err := traceql.Parse(text)
-	return err == nil && metrics.TestsWholeTraces(q)
-}
-
-// completeFromFar adds the spans in far blocks to the traces of a search result, which are complete within a range.
-// A trace leaves the result if it no longer meets a condition on whole traces.
-func (s *session) completeFromFar(req query.Request, w timeRange, found *result) error {
-	if req.Search.Order != "" && len(s.tenants) > 1 { // the merge of the tenants rests on the times of the parts
-		return nil
+// neededFarBlocks returns the far blocks that can change a result, or the obstacle to finding or listing them. It is
+// called after the request has run once, so that it sees every trace which that run has seen.
+func (s *session) neededFarBlocks(
+	req *query.Request, w timeRange, far farBlocks,
+) (needed []Block, obstacle string, _ error) {
+	if s.needsLaterSpans(req) {
+		needed = far.later()
 	}
-	far := s.farBlocks(req.Tenant, w)
-	joins := testsWholeTraces(req.Search.Query)
-	if far.count <= 0 {
-		return nil
+	if sizeOf(needed) > far.maxBytes {
+		return nil, "too much has been stored since then to search it for them; a longer range includes more", nil
 	}
-	defer s.pauseStreaming()()
-	doubtful := far.doubtful(found.Search.Traces, w, joins)
-	perLookup := completeBatch
-	if !far.canCompare() {
-		perLookup = far.all // see indexedTraces
-		if len(doubtful) > maxLookedUp {
-			found.AddGaps(gap.New(gap.Unjoined, "the spans outside the time range of %d traces, because only %d are "+
-				"looked up; use a lower limit", len(doubtful)-maxLookedUp, maxLookedUp))
-			doubtful = doubtful[:maxLookedUp]
-		}
-	}
-	if req.Search.Order != "" { // the next page must continue at the position that the jobs know
-		found.page = slices.Clone(found.Search.Traces)
-	}
-	lookups := &result{Response: &query.Response{Search: new(search.Result)}}
-	rejected := map[trace.ID]bool{}
-	req.Search = new(*req.Search)
-	req.Search.After = nil
-	for batch := range slices.Chunk(doubtful, perLookup) {
-		traces := make(map[trace.ID]*search.Trace, len(batch))
-		for _, t := range batch {
-			traces[t.ID] = t
-		}
-		var err error
-		if joins {
-			err = s.evaluateAgain(req, lookups, traces, rejected)
-		} else if err = s.completeBatch(req, timeRange{}, lookups, traces); err == nil {
-			err = s.joinUnsure(req, timeRange{}, lookups, traces)
-		}
-		if codeOf(err) == codes.ResourceExhausted {
-			lookups.AddGaps(jobGap("", err))
-		} else if err != nil {
-			return err
-		}
-	}
-	found.Search.Traces = slices.DeleteFunc(found.Search.Traces, func(t search.Trace) bool { return rejected[t.ID] })
-	found.Search.Stats.Bytes += lookups.Search.Stats.Bytes
-	known := found.Gaps()
-	for _, g := range lookups.Gaps() { // what lies outside the range must not fail the search
-		if !slices.Contains(known, g) {
-			found.AddGaps(gap.New(gap.Unjoined, "spans of the traces outside the time range: %s", g.Text))
-		}
-	}
-	return nil
-}
-
-// doubtful returns the traces to look up. Most searches are about the last hour, and most of their traces have a root
-// within it. Only a second root or a wrong clock can put a span of such a trace into an earlier block, which is not
-// worth requests to the trace indexes in every search.
-func (far farBlocks) doubtful(listed []search.Trace, w timeRange, joins bool) (traces []*search.Trace) {
-	isCheap := far.canCompare() || len(listed) <= maxLookedUp
-	all := joins || (isCheap && (far.hasLater || far.count < manyBlocks))
-	for i := range listed {
-		if t := &listed[i]; all || !t.HasRoot || t.Start < w.start {
-			traces = append(traces, t)
-		}
-	}
-	return traces
-}
-
-// evaluateAgain evaluates some traces with the spans of all blocks, and notes those that do not match.
-func (s *session) evaluateAgain(
-	req query.Request, sum *result, traces map[trace.ID]*search.Trace, rejected map[trace.ID]bool,
-) error {
-	matching, err := s.searchSome(*req.Search, true, timeRange{}, traces, sum)
+	lookups := &result{Response: new(query.Response)}
+	ids, err := s.tracesFromAfar(req.Tenant, w, lookups)
 	if err != nil {
-		return err
+		return nil, "", err
 	}
-	for id := range traces {
-		rejected[id] = len(sum.Gaps()) == 0 // otherwise the result has a mark
+	if len(ids) > maxLookedUp {
+		return nil, fmt.Sprintf("more than %d traces have no root span or a very long one, which are too many to look "+
+			"up; a shorter range has fewer", maxLookedUp), nil
 	}
-	for _, whole := range matching {
-		if t := traces[whole.ID]; t != nil {
-			*t = whole
-			delete(rejected, whole.ID)
+	sharing, err := s.blocksSharing(req.Tenant, ids, withoutBlocks(far.blocks, setOf(needed)), lookups)
+	needed = append(needed, sharing...)
+	switch {
+	case len(lookups.Gaps()) > 0:
+		obstacle = "their lookup has failed: " + briefMissing(lookups.missing())
+	case sizeOf(needed) > far.maxBytes:
+		obstacle = "the long traces of the range lie in too many blocks; a longer range includes more"
+	}
+	return needed, obstacle, err
+}
+
+// needsLaterSpans reports whether a request depends on spans that begin after its range. The root of a trace does not,
+// and neither does its start. But a search for a root also matches spans outside its range.
+func (s *session) needsLaterSpans(req *query.Request) bool {
+	if req.Search != nil {
+		return s.joinsSpans(req)
+	}
+	use := req.TraceUse(s.ctx)
+	return use.Joined || use.Times
+}
+
+// fromAfar finds the traces that may have begun before the margin. Each query by itself needs no join.
+var fromAfar = [...]string{`{ rootName = "" }`, fmt.Sprintf("{ trace:duration >= %.0fs }", search.Margin.Seconds())}
+
+// tracesFromAfar returns the ascending IDs of those traces in a range, or more than maxLookedUp of them.
+func (s *session) tracesFromAfar(tenantID string, w timeRange, sum *result) (ids []trace.ID, _ error) {
+	for _, text := range fromAfar {
+		found, err := s.runTenant(query.Request{Tenant: tenantID, Search: &search.Request{
+			Query: text, Tenant: tenantID, Start: w.start, End: w.end, Limit: maxLookedUp + 1, SpansPerSet: 1,
+			SkipServices: true,
+		}}, w)
+		if err != nil {
+			sum.AddGaps(jobGap("", err))
+			return nil, s.ctx.Err()
+		}
+		sum.AddGaps(found.Gaps()...)
+		for i := range found.Search.Traces {
+			ids = append(ids, found.Search.Traces[i].ID)
 		}
 	}
-	return nil
+	slices.SortFunc(ids, trace.ID.Compare)
+	return slices.Compact(ids), nil
+}
+
+// blocksSharing returns the blocks that have one of some ascending traces. The trace indexes spare opening most others.
+func (s *session) blocksSharing(tenantID string, ids []trace.ID, blocks []Block, sum *result) ([]Block, error) {
+	if s.f.cfg.WithoutTrace != nil {
+		blocks = s.blocksWithTraces(tenantID, ids, blocks)
+	}
+	queriers := slices.Sorted(slices.Values(s.f.queriers.Healthy()))
+	switch {
+	case len(blocks) == 0:
+		return nil, nil
+	case len(queriers) == 0:
+		return nil, errNoQuerier()
+	}
+	l := &locator{
+		s: s, tenant: tenantID, shares: sharesOf(blocks, len(queriers)), firstBlock: blocks[0].ID, queriers: queriers,
+		response: sum.Response,
+	}
+	found, err := l.locate(s.ctx, lookup{ids: ids, blocks: blocks})
+	if err != nil {
+		return nil, err
+	}
+	return slices.DeleteFunc(blocks, func(b Block) bool { return len(found[0][b.ID]) == 0 }), nil
 }

@@ -17,6 +17,10 @@ const (
 	maxSpansPerSet     = 100
 )
 
+// quickParam is for clients that only collect the IDs of many matches. Such a search does not consult far blocks for
+// its order, nor to complete a trace that has its root. That changes no match.
+const quickParam = "quick"
+
 // serveSearch serves /api/search.
 func (s *session) serveSearch(w *response, r *http.Request) error {
 	p := params{Values: r.URL.Query()}
@@ -29,6 +33,7 @@ func (s *session) serveSearch(w *response, r *http.Request) error {
 		req.SpansPerSet = s.f.cfg.Results.DefaultSpansPerSet
 	}
 	window := p.window(s.f.now())
+	s.isQuick = p.boolean(quickParam)
 	if p.err != nil {
 		return p.err
 	}

@@ -28,8 +28,10 @@ type session struct {
 	chosePartial  bool // the client has set refusePartial
 	cutsTrace     bool // a trace over the limit of its size is cut instead of refused
 	horizon       horizon
-	// listsAllBlocks makes plans complete the traces of their range from the blocks of any time.
-	listsAllBlocks bool
+	isQuick       bool // see quickParam
+	// skippedFar, unless it is nil, makes plans complete the traces of their range from the blocks of any time, except
+	// for these blocks. It names what to skip, so that a block is read if a merge has just written it.
+	skippedFar map[string]bool
 
 	share  trace.Share // of the spans of a lookup
 	wasCut bool        // the lookup has left out spans for their size

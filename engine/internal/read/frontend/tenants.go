@@ -4,11 +4,9 @@ import (
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/internal/query"
-	"github.com/ringctl/ringctl/engine/internal/query/metrics"
 	"github.com/ringctl/ringctl/engine/internal/query/search"
 	"github.com/ringctl/ringctl/engine/internal/support/gap"
 	"github.com/ringctl/ringctl/internal/spans/trace"
-	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
 
 // A trace may have spans in several tenants, for example if each team is one. Jobs evaluate one tenant, so they see the
@@ -28,26 +26,9 @@ func (s *session) checkTenantsApart(req *query.Request) ([]gap.Gap, error) {
 	return []gap.Gap{gap.New(gap.Inconsistent, "traces with spans in several tenants are evaluated in parts")}, nil
 }
 
+// joinsSpans reports whether a request gives other results for the parts of a trace than for the whole trace.
 func (s *session) joinsSpans(req *query.Request) bool {
-	switch {
-	case req.Metrics != nil:
-		return queryJoinsSpans(req.Metrics.Query)
-	case req.Search != nil:
-		return queryJoinsSpans(req.Search.Query) || req.Search.Order == search.Slowest
-	case req.Tags != nil:
-		return req.Tags.JoinsSpans(s.ctx)
-	}
-	return req.TagValues != nil && req.TagValues.JoinsSpans(s.ctx)
-}
-
-// queryJoinsSpans is false for a malformed query, which is reported when it is prepared.
-func queryJoinsSpans(text string) bool {
-	q, err := traceql.Parse(text)
-	if err != nil {
-		return false
-	}
-	order, _ := search.OrderOf(q)
-	return metrics.JoinsSpans(q) || order == search.Slowest
+	return req.TraceUse(s.ctx).JoinsSpans() || (req.Search != nil && req.Search.Order == search.Slowest)
 }
 
 // completeAcrossTenants adds what other tenants have of the traces that a search has found, such as the root span.
