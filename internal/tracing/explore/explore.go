@@ -58,8 +58,9 @@ type session struct {
 	isVerbatim bool          // the queries are those of a user
 	running    chan struct{} // limits the queries, however their callers are nested
 
-	mu      sync.Mutex
-	missing []string
+	mu        sync.Mutex
+	missing   []string
+	inspected float64 // the spans that the server has scanned
 
 	mixed        atomic.Pointer[Mix]
 	largestLimit atomic.Int64 // of searches; 0 until the server has refused one
@@ -74,7 +75,7 @@ func newSession(api API, r Range) *session {
 // wireResponse holds the fields of all responses, and the series of a metrics query.
 type wireResponse struct {
 	Status, Message string
-	Metrics         *struct{}
+	Metrics         *struct{ InspectedSpans number }
 	Series          []wireSeries
 }
 
@@ -115,6 +116,9 @@ func (s *session) get(ctx context.Context, path string, params url.Values, resul
 		missing = cmp.Or(envelope.Message, missing, "data that the server does not name")
 	}
 	s.miss(missing)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.inspected += float64(envelope.Metrics.InspectedSpans)
 	return nil
 }
 

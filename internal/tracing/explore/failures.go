@@ -39,22 +39,23 @@ func FailedIn(ctx context.Context, api API, r Range) string {
 	return markedFailure
 }
 
-// scanPatience is the time after which no further part of a long range is scanned for unmarked failures.
-const scanPatience = 3 * time.Second
+// mostScanned is the number of spans after which no further part of a long range is scanned for unmarked failures.
+// Scanning them takes a server a few seconds.
+const mostScanned = 100_000_000
 
 // countUnmarked runs a query that counts unmarked failures. The other figures are worth showing without them, so an
 // error only makes the result partial. Several series may have the same labels, and then add up.
 //
 // No summary has status codes, so a server may refuse to scan a long range that it answers otherwise. The range is
-// then scanned in parts, the newest first. If that takes too long, the result names the time that it lacks.
+// then scanned in parts, the newest first. If it has too many spans, the result names the time that it lacks.
 func (s *session) countUnmarked(ctx context.Context, query string, step time.Duration) []Series {
 	const subject = "the 5xx of servers that set no status"
 	found, err := s.series(ctx, query, step)
 	if limit := LongestRange(err); limit > 0 {
 		n := int(s.end.Sub(s.start)/(limit/2)) + 1 // half, because a server adds steps at both ends
-		began := time.Now()
+		var scanned float64
 		for _, r := range slices.Backward(Range{s.start, s.end}.cut(n, max(step, time.Second))) {
-			if time.Since(began) > scanPatience {
+			if scanned > mostScanned {
 				s.miss(subject + ", before " + r.End.UTC().Format(time.RFC3339) + "; use a shorter range")
 				break
 			}
@@ -64,6 +65,7 @@ func (s *session) countUnmarked(ctx context.Context, query string, step time.Dur
 				break
 			}
 			found = append(found, some...)
+			scanned += part.inspected
 			s.miss(part.missing...)
 		}
 	}

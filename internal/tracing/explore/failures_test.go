@@ -1,6 +1,9 @@
 package explore_test
 
 import (
+	"bytes"
+	"context"
+	"net/url"
 	"strings"
 	"testing"
 	"time"
@@ -48,6 +51,10 @@ func TestAServersUnmarked5xxIsAFailure(t *testing.T) {
 			t.Errorf("%s: got %d errors in a week, which is too long for a scan, and %q missing", tenant, o.Total.Errors,
 				o.Missing)
 		}
+		o, err = explore.Survey(t.Context(), busyAPI{api}, explore.SurveyRequest{Range: week})
+		if err != nil || !strings.Contains(o.Missing, "that set no status, before") {
+			t.Errorf("%s: got %+v and %v for a busy week, want the time that was not scanned", tenant, o, err)
+		}
 		tree, err := api.Get(t.Context(), treetest.ID(1))
 		if err != nil || tree.Errors != want {
 			t.Errorf("%s: got %+v and %v, want %d errors", tenant, tree, err, want)
@@ -90,4 +97,12 @@ func TestFollowerCorrectsATraceWhenItsRootArrives(t *testing.T) {
 	if want := "auth (no root) 12ms, GET /slow 5.00s"; strings.Join(got, ", ") != want {
 		t.Errorf("got %q, want %s", got, want)
 	}
+}
+
+// busyAPI reports a billion inspected spans for each query.
+type busyAPI struct{ explore.API }
+
+func (a busyAPI) Query(ctx context.Context, path string, params url.Values) ([]byte, string, error) {
+	body, missing, err := a.API.Query(ctx, path, params)
+	return bytes.Replace(body, []byte(`"inspectedSpans":"`), []byte(`"inspectedSpans":"1000000000`), 1), missing, err
 }
