@@ -157,8 +157,8 @@ type Type uint8
 
 // The types. Array types have the Array bit set and a list of values per row. Values of type Other can be shown and
 // tested for existence, but not compared: maps, and empty, mixed or nested arrays. Their entries are encoded OTLP
-// AnyValue messages. Empty values are not stored and count as missing. If a span has an attribute twice, the first
-// counts.
+// AnyValue messages. Empty values are not stored and count as missing. If a span has an attribute twice, see
+// KeyExtra.
 const (
 	Nil Type = iota
 	String
@@ -222,6 +222,13 @@ type Overflower interface {
 type Excluder interface {
 	// Excludes reports whether no row has the string; false if that is unknown.
 	Excludes(ctx context.Context, value []byte) bool
+}
+
+// AttrExcluder is a [Segment] whose dictionaries cover all values of a repeated key, and cost less than its KeyExtra.
+type AttrExcluder interface {
+	// ExcludesAttr reports whether no span has an attribute with a key and, unless that is nil, a text; false if that
+	// is unknown.
+	ExcludesAttr(ctx context.Context, key string, text []byte) bool
 }
 
 // Batcher is a [Column] whose values may be too large to read at once. Its Read takes memory only for the rows in

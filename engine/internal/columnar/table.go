@@ -82,7 +82,8 @@ func (t *Table) Attrs(i int) []trace.Attr {
 	return attrs
 }
 
-// Find returns the value of the first attribute of entry i with the key, or nil.
+// Find returns the value of the attribute of entry i with the key, or nil. Of a repeated key, it returns the last
+// value. The exception is [ServiceAttr], whose first value blocks and summaries have stored as the service.
 func (t *Table) Find(i int, key string) *trace.Value {
 	var a trace.Attr
 	if !t.find(i, key, &a) {
@@ -101,8 +102,27 @@ func (t *Table) Value(i int, key string) trace.Value {
 }
 
 func (t *Table) find(i int, key string, a *trace.Attr) bool {
+	parts := t.list.Parts(i)
+	for k := range parts {
+		if key != ServiceAttr {
+			k = len(parts) - 1 - k
+		}
+		if t.partHasKey(parts[k], key, a) {
+			return true
+		}
+	}
+	return false
+}
+
+func (t *Table) partHasKey(part uint32, key string, a *trace.Attr) bool {
+	return trace.MayHaveKey(t.list.Part(part), key) && t.PartAttr(part, a) && string(a.Key) == key
+}
+
+// AnyValue reports whether entry i has a value for the key that passes a test.
+func (t *Table) AnyValue(i int, key string, test func(trace.Value) bool) bool {
+	var a trace.Attr
 	for _, part := range t.list.Parts(i) {
-		if trace.MayHaveKey(t.list.Part(part), key) && t.PartAttr(part, a) && string(a.Key) == key {
+		if t.partHasKey(part, key, &a) && test(a.Value) {
 			return true
 		}
 	}

@@ -92,9 +92,12 @@ func checkEntry(t *testing.T, table *columnar.Table, i int, s trace.Scope) {
 	got, want := []any{name, version, table.Attrs(i)}, []any{s.Name, s.Version, s.Attrs}
 	for _, key := range tableKeys {
 		var value trace.Value
-		at := slices.IndexFunc(s.Attrs, func(a trace.Attr) bool { return string(a.Key) == key })
-		if at >= 0 {
-			value = s.Attrs[at].Value
+		at := -1
+		for k, a := range s.Attrs {
+			if string(a.Key) == key && (at < 0 || key != columnar.ServiceAttr) {
+				at = k
+				value = a.Value
+			}
 		}
 		got, want = append(got, table.Value(i, key), table.Find(i, key) != nil), append(want, value, at >= 0)
 	}

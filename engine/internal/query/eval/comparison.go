@@ -5,6 +5,7 @@ import (
 	"weak"
 
 	"github.com/ringctl/ringctl/engine/internal/columnar"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
 
@@ -133,6 +134,10 @@ func (l *comparison) state(s *Scan) (*comparisonState, error) {
 	}
 	if l.matcher != nil {
 		l.matcher.re.bind(s.Context)
+	}
+	if l.isExcluded(s) {
+		s.comparisons[l] = &comparisonState{zero: true}
+		return s.comparisons[l], nil
 	}
 	st := &comparisonState{share: 0.5}
 	var err error
@@ -291,11 +296,13 @@ func (l *comparison) tableSet(s *Scan) (*codeSet, error) {
 		return set, nil
 	}
 	set := newCodeSet(t.Len())
+	mayRepeat := l.matcher != nil && l.attr.Intrinsic == traceql.NotIntrinsic && l.attr.Name != columnar.ServiceAttr
+	isMatch := func(v trace.Value) bool { return matches(valueOf(&v)) }
 	for i := range t.Len() {
 		if i&1023 == 1023 && s.Context.Err() != nil {
 			return nil, s.Context.Err()
 		}
-		if matches(TableValue(t, i, l.attr)) {
+		if matches(TableValue(t, i, l.attr)) || (mayRepeat && t.AnyValue(i, l.attr.Name, isMatch)) {
 			set.add(uint32(i))
 		}
 	}

@@ -14,6 +14,8 @@ type eventField struct {
 	attr    *traceql.Attr
 	start   *columnar.Vector // of spans, if the field needs it
 	current Value
+	// hasEarlier includes the values that come before the last one, if an event repeats the key.
+	hasEarlier bool
 }
 
 func (s *Scan) eventField(a *traceql.Attr, within columnar.Bitmap) (f *eventField, err error) {
@@ -69,21 +71,27 @@ func (f *eventField) yieldLink(l *trace.Link, yield func(*Value) bool) bool {
 	return yield(&f.current)
 }
 
-// yieldAttr yields the first attribute with the key, or each element if it is an array.
+// yieldAttr yields the last attribute with the key, or each element if it is an array.
 func (f *eventField) yieldAttr(attrs []trace.Attr, yield func(*Value) bool) bool {
-	for i := range attrs {
+	for i := len(attrs) - 1; i >= 0; i-- {
 		if string(attrs[i].Key) != f.attr.Name {
 			continue
 		}
-		f.current = valueOf(&attrs[i].Value)
-		for k := range f.current.Elements {
-			if !yield(&f.current.Elements[k]) {
-				return false
-			}
+		if goesOn := f.yieldValue(&attrs[i].Value, yield); !goesOn || !f.hasEarlier {
+			return goesOn
 		}
-		return !f.current.Set || f.current.List || yield(&f.current)
 	}
 	return true
+}
+
+func (f *eventField) yieldValue(v *trace.Value, yield func(*Value) bool) bool {
+	f.current = valueOf(v)
+	for k := range f.current.Elements {
+		if !yield(&f.current.Elements[k]) {
+			return false
+		}
+	}
+	return !f.current.Set || f.current.List || yield(&f.current)
 }
 
 // EachValue calls visit with the values of an attribute in some rows, until done returns true after a row. Unlike a

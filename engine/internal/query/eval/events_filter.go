@@ -49,6 +49,7 @@ func (l *comparison) evalEvents(s *Scan, within, out columnar.Bitmap) error {
 		return err
 	}
 	required, m := l.requiredBytes(), l.matcher
+	field.hasEarlier = m != nil && !m.negative() // all values must pass != and !~, so a replaced one must not count
 	return s.EachRow(within, out, func(row uint32) bool {
 		encoded, matches := column.Text(row), l.absent
 		if len(encoded) == 0 || slices.ContainsFunc(required, func(p []byte) bool { return !bytes.Contains(encoded, p) }) {

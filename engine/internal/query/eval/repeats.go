@@ -88,6 +88,9 @@ func (s *Scan) readRepeats(extra *columnar.Vector) error {
 // spanColumns returns the columns with the last value that each span has for a key.
 func (s *Scan) spanColumns(key string) []columnar.Column {
 	stored := s.seg.Columns(nil, columnar.ScopeSpan, key)
+	if x, ok := s.seg.(columnar.AttrExcluder); ok && x.ExcludesAttr(s.Context, key, nil) {
+		return stored
+	}
 	repeats, err := s.repeatedKeys()
 	if err != nil {
 		return []columnar.Column{&lastColumn{typ: columnar.String, err: err}}
@@ -293,4 +296,22 @@ func (l *comparison) evalEarlier(s *Scan, later *laterValues, within, out column
 		return err
 	}
 	return s.EachRow(repeating, out, func(row uint32) bool { return l.matcher.value(first(row)) })
+}
+
+// isExcluded reports whether the segment rules out a comparison with a text without a search for repeated keys.
+func (l *comparison) isExcluded(s *Scan) bool {
+	x, ok := s.seg.(columnar.AttrExcluder)
+	if !ok || l.matcher == nil || l.matcher.op != traceql.OpEq || len(l.matcher.lit.Text) == 0 {
+		return false
+	}
+	switch l.strategy() {
+	case bySpan:
+	case bySpanOrResource:
+		if inTable, err := l.tableSet(s); err != nil || inTable.n > 0 {
+			return false
+		}
+	default:
+		return false
+	}
+	return x.ExcludesAttr(s.Context, l.attr.Name, l.matcher.lit.Text)
 }

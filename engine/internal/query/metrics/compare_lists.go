@@ -146,7 +146,7 @@ func (r *listReader) readTable(x *extractor) error {
 			if !isKnown && table.PartAttr(part, &a) && utf8.Valid(a.Key) {
 				*e = r.entryOf(a.Key, &a.Value)
 			}
-			r.add(uint32(list), *e)
+			r.addOfTable(uint32(list), *e)
 		}
 	}
 	return nil
@@ -212,6 +212,20 @@ func (r *listReader) add(list uint32, e listEntry) {
 	}
 	r.found = append(r.found, keyedCell{e.key.index, listCell{list, e.value - 1}})
 	e.key.cells++
+}
+
+// addOfTable is add for a resource or a scope, in which a repeated key has the value of [columnar.Table.Find].
+func (r *listReader) addOfTable(list uint32, e listEntry) {
+	if e.key != nil && e.key.nextList > list && e.key.attr.Name != columnar.ServiceAttr {
+		for i := len(r.found) - 1; i >= 0 && r.found[i].list == list; i-- {
+			if r.found[i].key == e.key.index {
+				r.found = slices.Delete(r.found, i, i+1)
+				e.key.cells--
+			}
+		}
+		e.key.nextList = list
+	}
+	r.add(list, e)
 }
 
 // addKey returns nil if the extract has too many keys.

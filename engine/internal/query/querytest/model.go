@@ -128,7 +128,7 @@ func (l *loader) Span(raw []byte) error {
 
 func attrMap(attrs []trace.Attr) map[string]any {
 	m := map[string]any{}
-	for i := len(attrs) - 1; i >= 0; i-- { // the first with a key counts, even if it is empty
+	for i := range attrs { // the last with a key counts, even if it is empty
 		k := string(attrs[i].Key)
 		if m[k] = plain(&attrs[i].Value); m[k] == nil {
 			delete(m, k)

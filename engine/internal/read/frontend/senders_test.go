@@ -13,7 +13,8 @@ import (
 	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
-// withAttributes returns a cluster with a span in recent data and one in a block. texts has keys and their values.
+// withAttributes returns a cluster with a span in recent data and one in a block. texts has keys and their values,
+// which the spans have in every scope.
 func withAttributes(t *testing.T, texts ...string) *arrivals {
 	a := newArrivals(t, rand.New(rand.NewSource(1)))
 	a.allOnTime = true
@@ -24,6 +25,10 @@ func withAttributes(t *testing.T, texts ...string) *arrivals {
 		for pair := range slices.Chunk(texts, 2) {
 			s.Attrs = append(s.Attrs, trace.Attr{Key: []byte(pair[0]), Value: trace.StringValue([]byte(pair[1]))})
 		}
+		b.SetResource(&trace.Group{Raw: trace.AppendResource(nil, &trace.Resource{Attrs: s.Attrs})})
+		b.SetScope(&trace.Group{Raw: trace.AppendScope(nil, &trace.Scope{Attrs: s.Attrs})})
+		s.Events = trace.AppendEvent(nil, &trace.Event{Attrs: s.Attrs})
+		s.Links = trace.AppendLink(nil, &trace.Link{TraceID: s.TraceID, SpanID: s.SpanID, Attrs: s.Attrs})
 		b.AddSpan(&s)
 	}
 	a.send([][]byte{b.Append(nil)})
@@ -42,15 +47,34 @@ func (a *arrivals) expectTraces(want map[string]int) {
 
 func TestRepeatedKeyMatchesAnyValueAndGroupsByTheLast(t *testing.T) {
 	a := withAttributes(t, "outcome", "pending", "outcome", "retried", "outcome", "failed")
-	a.expectTraces(map[string]int{
-		`{ span.outcome = "pending" }`: 2, `{ .outcome = "retried" }`: 2, `{ span.outcome =~ "fail.*" }`: 2,
-		`{ span.outcome = "done" }`: 0, `{ !(span.outcome = "pending") }`: 0,
-	})
-	const text = "{ } | count_over_time() by (span.outcome)"
-	req := &metrics.Request{Query: text, Start: 1, End: querytest.Epoch, Instant: true}
-	got := a.query(query.Request{Metrics: req}, timeRange{}).Metrics.Functions[0].Series
-	if len(got) != 1 || string(got[0].Labels[0].Value.Bytes) != "failed" || got[0].Counts[0] != 2 {
-		t.Errorf("got %+v, want 2 spans that have failed", got)
+	for _, key := range []string{
+		".outcome", "span.outcome", "resource.outcome", "instrumentation.outcome", "event.outcome", "link.outcome",
+	} {
+		a.expectTraces(map[string]int{
+			"{ " + key + ` = "pending" }`: 2, "{ " + key + ` = "retried" }`: 2, "{ " + key + ` =~ "fail.*" }`: 2,
+			"{ " + key + ` = "done" }`: 0, "{ !(" + key + ` = "pending") }`: 0, "{ " + key + ` != "pending" }`: 2,
+		})
+		req := &metrics.Request{Query: "{ } | count_over_time() by (" + key + ")", Start: 1, End: querytest.Epoch}
+		req.Instant = true
+		got := a.query(query.Request{Metrics: req}, timeRange{}).Metrics.Functions[0].Series
+		if len(got) != 1 || string(got[0].Labels[0].Value.Bytes) != "failed" || got[0].Counts[0] != 2 {
+			t.Errorf("%s: got %+v, want 2 spans that have failed", key, got)
+		}
+	}
+	s := &session{f: a.f, ctx: t.Context(), tenants: []string{""}}
+	w := timeRange{querytest.Epoch - int64(4*time.Hour), querytest.Epoch}
+	got, err := s.queryMetrics(metrics.Request{Query: "{ } | compare({ status = error })", Step: w.end - w.start}, w, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var values []string
+	for _, series := range got.Series {
+		if string(series.Labels[0].Value.Bytes) == "baseline" && series.Labels[1].Key == "resource.outcome" {
+			values = append(values, string(series.Labels[1].Value.Bytes))
+		}
+	}
+	if !slices.Equal(values, []string{"failed"}) {
+		t.Errorf("compare() got %q for the resources, want only the last value", values)
 	}
 }
 

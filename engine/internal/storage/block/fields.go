@@ -249,7 +249,7 @@ func hasKey(attrs []trace.Attr, key []byte) bool {
 	return false
 }
 
-// addTable adds the attributes of resources or scopes, from one entry on. Of several with one key, the first counts.
+// addTable adds the attributes of resources or scopes, from one entry on. A condition tests all values of a key.
 func (s *FieldSet) addTable(scope columnar.Scope, t *columnar.Table, from int) {
 	if from == t.Len() {
 		return
@@ -264,9 +264,6 @@ func (s *FieldSet) addTable(scope columnar.Scope, t *columnar.Table, from int) {
 			}
 			typ := TypeOf(&a.Value)
 			if _, known := s.fields[columnar.Field{Scope: scope, Key: string(a.Key), Type: typ}]; !known {
-				if TypeOf(new(t.Value(i, string(a.Key)))) != typ {
-					continue
-				}
 				s.addBytes(scope, a.Key, typ)
 			}
 			*done = true

@@ -39,7 +39,7 @@ type attrBuilder struct {
 	entries        []uint32 // see storedTexts
 	scalars, lists attrValues
 	named          columnar.Bitmap // rows with a value in a named leaf, which hides others; may be nil
-	last           uint32          // row+1 of the last element with this key; only the first of a span counts
+	last           uint32          // row+1 of the last element with this key; later ones of a span are in extraColumn
 }
 
 // attrValues holds values in the order of the file. Those of a list are consecutive and have the same row.

@@ -28,6 +28,7 @@ var builtFrom = map[string][]string{
 	columnar.KeyResource:         {partOrder, partResources},
 	partServices:                 {partShape},
 	columnar.KeyService:          {partOrder, partServices},
+	columnar.KeyExtra:            {},
 	columnar.KeyScope:            {partOrder, partScopes},
 	columnar.KeyContent:          {columnar.KeySpanID, columnar.KeyKind},
 	columnar.KeyTraceEnd:         {columnar.KeyDuration},
@@ -55,6 +56,8 @@ func (s *segment) ownLeaves(part string) []*leaf {
 		return s.under(serviceName)
 	case partScopes:
 		return s.under(nodeScope)
+	case columnar.KeyExtra:
+		return []*leaf{s.leaf(s.b.spanKey.path)}
 	case columnar.KeyEvents, columnar.KeyLinks:
 		return s.under(messageNodes[part])
 	}
@@ -214,7 +217,7 @@ func (s *segment) PlannedRanges(ctx context.Context, needs *readplan.Needs, _ co
 	}
 	out := s.plannedParts(needs)
 	if len(leaves) > 0 {
-		out = s.appendLeaves(s.missing(out, partOrder), leaves...)
+		out = s.appendLeaves(s.missing(out, partOrder, columnar.KeyExtra), leaves...)
 	}
 	return s.rangesOf(out)
 }

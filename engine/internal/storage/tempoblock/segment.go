@@ -162,6 +162,9 @@ func (s *segment) Columns(dst []columnar.Column, scope columnar.Scope, key strin
 	if scope == columnar.ScopeIntrinsic && key == columnar.KeyContent {
 		return append(dst, contentColumn{s})
 	}
+	if scope == columnar.ScopeIntrinsic && key == columnar.KeyExtra && s.values(s.b.spanKey) > 0 {
+		return append(dst, extraColumn{s})
+	}
 	return dst
 }
 

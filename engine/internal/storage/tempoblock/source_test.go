@@ -135,10 +135,47 @@ func traceIDs(t *testing.T, sources []columnar.Source) (ids []trace.ID) {
 }
 
 // TestResultsEqualThoseOfConvertedBlocks spreads traces, with copies, over blocks of random layouts.
+// repeater copies spans, and lets some of them repeat the key of an attribute with the value of another.
+type repeater struct {
+	trace.Builder
+	r *rand.Rand
+}
+
+func (x *repeater) Resource(g *trace.Group) error {
+	x.SetResource(g)
+	return nil
+}
+
+func (x *repeater) Scope(g *trace.Group) error {
+	x.SetScope(g)
+	return nil
+}
+
+func (x *repeater) Span(raw []byte) error {
+	var s trace.Span
+	err := trace.DecodeSpan(raw, &s)
+	if n := len(s.Attrs); n > 0 && x.r.Intn(4) == 0 {
+		s.Attrs = append(s.Attrs, trace.Attr{Key: s.Attrs[x.r.Intn(n)].Key, Value: s.Attrs[x.r.Intn(n)].Value})
+	}
+	x.AddSpan(&s)
+	return err
+}
+
+func withRepeatedKeys(t *testing.T, r *rand.Rand, messages [][]byte) (changed [][]byte) {
+	for _, otlp := range messages {
+		x := &repeater{r: r}
+		if err := trace.Walk(otlp, x); err != nil {
+			t.Fatal(err)
+		}
+		changed = append(changed, x.Append(nil))
+	}
+	return changed
+}
+
 func TestResultsEqualThoseOfConvertedBlocks(t *testing.T) {
 	for seed := range int64(6) {
 		r := rand.New(rand.NewSource(seed))
-		b, all := must(local.Open(t.TempDir())), querytest.Random(seed, 40)
+		b, all := must(local.Open(t.TempDir())), withRepeatedKeys(t, r, querytest.Random(seed, 40))
 		var metas []*block.Meta
 		var want []columnar.Source
 		for i := range 1 + r.Intn(2) {
