@@ -65,8 +65,8 @@ func (s *segment) laterValues(ctx context.Context) (*columnar.Vector, int, error
 
 // keyState describes a key while the attribute lists are read. Spans have their numbers in the file.
 type keyState struct {
-	last   uint32          // the last span with the key, plus 1
-	listed columnar.Bitmap // all spans with the key; nil unless it has a leaf of its own
+	last  uint32          // the last span with the key, plus 1
+	spans columnar.Bitmap // all spans with the key; nil unless it has a leaf of its own
 }
 
 // repeatingRows returns the ascending rows that have a key twice in their list, or there and in a leaf of its own.
@@ -75,7 +75,7 @@ func (s *segment) repeatingRows(ctx context.Context) (rows []uint32, _ error) {
 	byKey := map[string]*keyState{}
 	named := s.namedLeaves(attrKey{all: true})
 	for _, l := range named {
-		byKey[l.key] = &keyState{listed: columnar.NewBitmap(s.rows)}
+		byKey[l.key] = &keyState{spans: columnar.NewBitmap(s.rows)}
 	}
 	stateOf := func(key []byte) *keyState {
 		if byKey[string(key)] == nil {
@@ -99,8 +99,8 @@ func (s *segment) repeatingRows(ctx context.Context) (rows []uint32, _ error) {
 			if k.last == span+1 {
 				repeating.Set(span)
 			}
-			if k.listed != nil {
-				k.listed.Set(span)
+			if k.spans != nil {
+				k.spans.Set(span)
 			}
 			k.last = span + 1
 		}
@@ -108,7 +108,7 @@ func (s *segment) repeatingRows(ctx context.Context) (rows []uint32, _ error) {
 	})
 	for _, l := range named {
 		if k := byKey[l.key]; err == nil && k.last > 0 {
-			err = s.addOwners(ctx, l, k.listed, repeating)
+			err = s.addOwners(ctx, l, k.spans, repeating)
 		}
 	}
 	if err != nil || repeating.Empty() {

@@ -155,7 +155,8 @@ func (x *repeater) Span(raw []byte) error {
 	var s trace.Span
 	err := trace.DecodeSpan(raw, &s)
 	if n := len(s.Attrs); n > 0 && x.r.Intn(4) == 0 {
-		s.Attrs = append(s.Attrs, trace.Attr{Key: s.Attrs[x.r.Intn(n)].Key, Value: s.Attrs[x.r.Intn(n)].Value})
+		key := []string{"b", "c"}[x.r.Intn(2)] // not a, to which a layout may give two columns, unlike Tempo
+		s.Attrs = append(s.Attrs, trace.Attr{Key: []byte(key), Value: s.Attrs[x.r.Intn(n)].Value})
 	}
 	x.AddSpan(&s)
 	return err
