@@ -60,7 +60,7 @@ func encodeRequest(q *query.Request, role Role) *peerpb.QueryRequest {
 		r.Query = &peerpb.QueryRequest_Search{Search: &peerpb.SearchQuery{
 			Query: validText(s.Query), Start: s.Start, End: s.End, Limit: int64(s.Limit), SpansPerSet: int64(s.SpansPerSet),
 			Tokens: encodeTokens(s.Tokens), Ids: encodeIDs(s.IDs), RecentBlockTokens: encodeTokens(s.RecentBlockTokens), SkipServices: s.SkipServices, SpanKeys: s.SpanKeys,
-			Order: string(s.Order), After: encodePosition(s.After),
+			Order: string(s.Order), After: encodePosition(s.After), Selection: encodeSelection(s.Selection),
 		}}
 	case q.Metrics != nil:
 		m := q.Metrics
@@ -157,6 +157,7 @@ func decodeSearch(s *peerpb.SearchQuery, tenantID string) (*search.Request, erro
 	out := &search.Request{
 		Query: s.GetQuery(), Start: s.GetStart(), End: s.GetEnd(), Limit: int(s.GetLimit()), SpansPerSet: int(s.GetSpansPerSet()),
 		Tenant: tenantID, SkipServices: s.GetSkipServices(), SpanKeys: s.GetSpanKeys(), Order: search.Order(s.GetOrder()),
+		Selection: decodeSelection(s.GetSelection()),
 	}
 	var err error
 	if out.After, err = decodePosition(s.GetAfter()); err != nil {

@@ -180,8 +180,8 @@ func encodeSearchResult(r *search.Result) *peerpb.SearchResult {
 		t := &r.Traces[i]
 		m := &peerpb.TraceResult{
 			Id: t.ID[:], HasRoot: t.HasRoot, RootService: []byte(t.RootService), RootName: []byte(t.RootName), Start: t.Start, End: t.End,
-			Unsure: t.Unsure,
-			Sets:   make([]*peerpb.SpanSet, len(t.Sets)), Services: make([]*peerpb.ServiceStats, len(t.Services)),
+			Unsure: t.Unsure, Part: encodePart(t.Part),
+			Sets: make([]*peerpb.SpanSet, len(t.Sets)), Services: make([]*peerpb.ServiceStats, len(t.Services)),
 		}
 		for k := range t.Sets {
 			m.Sets[k] = encodeSpanSet(&t.Sets[k])
@@ -214,8 +214,8 @@ func decodeSearchResult(m *peerpb.SearchResult) (*search.Result, error) {
 		r := &out.Traces[i]
 		*r = search.Trace{
 			ID: trace.ID(t.GetId()), HasRoot: t.GetHasRoot(), RootService: all.of(t.GetRootService()), RootName: all.of(t.GetRootName()),
-			Unsure: t.GetUnsure(),
-			Start:  t.GetStart(), End: t.GetEnd(), Sets: list[search.SpanSet](len(t.GetSets())), Services: list[search.ServiceStats](len(t.GetServices())),
+			Unsure: t.GetUnsure(), Part: decodePart(t.GetPart()),
+			Start: t.GetStart(), End: t.GetEnd(), Sets: list[search.SpanSet](len(t.GetSets())), Services: list[search.ServiceStats](len(t.GetServices())),
 		}
 		for k, s := range t.GetSets() {
 			r.Sets[k] = decodeSpanSet(s, all)

@@ -29,8 +29,11 @@ func (u *Unit) IsLargeTrace() bool {
 	return u.IsJoined() && u.info.Rows > LargeTrace && !slices.ContainsFunc(u.parts, hasOthers)
 }
 
-// Pieces returns a unit for each part of a large trace. Together they have each of its spans once.
+// Pieces returns a unit for each segment of the unit. Together they have each of its spans once.
 func (u *Unit) Pieces() (pieces []*Unit) {
+	if !u.IsJoined() {
+		return []*Unit{u}
+	}
 	for _, x := range u.parts {
 		p := x.seg
 		live := x.rows()
@@ -42,6 +45,9 @@ func (u *Unit) Pieces() (pieces []*Unit) {
 	}
 	return pieces
 }
+
+// Rows returns the segment of a piece, and the rows that count; nil stands for all.
+func (u *Unit) Rows() (columnar.Segment, columnar.Bitmap) { return u.seg, u.live }
 
 // IsTooLarge reports whether the error of a unit means that it is one trace which exceeds the limit of a query.
 func (u *Unit) IsTooLarge(err error) bool {

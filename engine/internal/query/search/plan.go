@@ -98,6 +98,9 @@ func (p *Plan) options(run dedup.Runner) dedup.Options {
 // Search divides the sources and returns the result of evaluate for the units. Usually it evaluates only the newest
 // matching traces up to the limit, and all units if that is not enough.
 func (p *Plan) Search(ctx context.Context, sources []columnar.Source, run dedup.Runner, evaluate func([]*dedup.Unit) (*Result, error)) (*Result, error) {
+	if p.req.Selection != nil && len(p.req.IDs) > 0 {
+		return p.selectPart(ctx, sources, run)
+	}
 	if p.req.Order != "" {
 		return p.searchInOrder(ctx, sources, run, evaluate)
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/query/dedup"
 	"github.com/ringctl/ringctl/engine/internal/query/eval"
+	"github.com/ringctl/ringctl/engine/internal/query/tracepart"
 	"github.com/ringctl/ringctl/engine/internal/support/gap"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/spans/trace"
@@ -24,6 +25,9 @@ const (
 // size estimates the memory of the trace.
 func (t *Trace) size() int64 {
 	n := int64(sizeTrace + len(t.Services)*sizeService)
+	if t.Part != nil {
+		n += int64(len(t.Part.OTLP))
+	}
 	for i := range t.Services {
 		n += 12 * int64(len(t.Services[i].Keys))
 	}
@@ -71,6 +75,8 @@ type Request struct {
 	Order Order
 	// After continues an ordered search behind a trace; nil starts it.
 	After *Position
+	// Selection makes the search return [Trace.Part] of the one trace in IDs, instead of its matches.
+	Selection *tracepart.Selection
 }
 
 // DefaultLimit is the limit of requests without one.
@@ -98,6 +104,8 @@ type Trace struct {
 	// Unsure says that a merge could not tell copies from different spans with one ID, or which root is the first. Only
 	// an evaluation of the whole trace in one place is then certain to be right.
 	Unsure bool
+	// Part answers [Request.Selection]. Parts cannot be merged, so the trace is Unsure if several places have one.
+	Part *tracepart.Part
 }
 
 // SpanSet is a set of matching spans of one trace.
@@ -213,7 +221,7 @@ func mergeSorted(a, b []Trace) []Trace {
 
 func (t *Trace) merge(o *Trace, spansPerSet int) {
 	rootsDiffer := t.HasRoot && o.HasRoot && (t.RootService != o.RootService || t.RootName != o.RootName)
-	t.Unsure = t.Unsure || o.Unsure || rootsDiffer
+	t.Unsure = t.Unsure || o.Unsure || rootsDiffer || o.Part != nil
 	if o.HasRoot && (!t.HasRoot || o.Start < t.Start) {
 		t.HasRoot, t.RootService, t.RootName = true, o.RootService, o.RootName
 	}

@@ -173,6 +173,9 @@ type traceBuilder struct {
 	room    int // bytes until errTraceLimit
 }
 
+// sizeSeenSpan is the memory by which a [trace.Builder] recognizes the copies of a span. It exceeds a small span.
+const sizeSeenSpan = 80
+
 var errTraceLimit = errors.New("the trace exceeds its limit")
 
 // add adds the spans of parts, until the trace has grown by more than a limit of bytes. A part that cannot be read
@@ -226,5 +229,9 @@ func (f *traceBuilder) Span(raw []byte) error {
 		const estimatedHeaders = 16 // of the resource and the scope; a trace within the limit must stay whole
 		f.room -= max(grown-estimatedHeaders, len(raw))
 	}
-	return cmp.Or(err, f.mem.Take(2*int64(grown))) // here and in the result
+	size := 2 * int64(grown) // here and in the result
+	if added {
+		size += sizeSeenSpan
+	}
+	return cmp.Or(err, f.mem.Take(size))
 }

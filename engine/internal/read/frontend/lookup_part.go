@@ -1,23 +1,17 @@
 package frontend
 
 import (
-	"context"
-	"errors"
 	"fmt"
 	"math"
 	"strconv"
 	"strings"
 
-	"github.com/ringctl/ringctl/engine/internal/node/peer"
-	"github.com/ringctl/ringctl/engine/internal/read/tracepart"
+	"github.com/ringctl/ringctl/engine/internal/query/tracepart"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // tracePart selects the part of a trace that a lookup returns. The zero value selects all.
-type tracePart struct {
-	filter *tracepart.Filter
-	pruner *tracepart.Pruner
-}
+type tracePart struct{ *tracepart.Selection }
 
 // The defaults of span pruning.
 const (
@@ -38,24 +32,30 @@ func (p *params) boolean(key string) bool {
 }
 
 // tracePart parses q and span_pruning with their further parameters. prunes is the default of span_pruning.
-func (p *params) tracePart(prunes bool) (part tracePart) {
-	var err error
+func (p *params) tracePart(prunes bool) tracePart {
+	var s tracepart.Selection
 	if q := strings.TrimSpace(p.Get("q")); q != "" && q != "{}" {
-		ancestors := 0
+		s.Query = q
 		if p.boolean("keep_hierarchy") {
-			ancestors = p.integer("ancestor_depth", tracepart.All, tracepart.All, math.MaxInt32)
+			s.Ancestors = p.integer("ancestor_depth", tracepart.All, tracepart.All, math.MaxInt32)
 		}
-		if part.filter, err = tracepart.NewFilter(q, ancestors, p.integer("match_depth", 0, tracepart.All, math.MaxInt32)); err != nil {
+		s.Descendants = p.integer("match_depth", 0, tracepart.All, math.MaxInt32)
+		if _, err := tracepart.NewFilter(q, s.Ancestors, s.Descendants); err != nil {
 			p.fail(err)
 		}
 	}
-	if p.boolean("span_pruning") || (prunes && p.Get("span_pruning") == "" && p.Get("part") == "") {
-		patterns := strings.FieldsFunc(p.Get("span_pruning_group_by"), func(r rune) bool { return r == ',' || r == ' ' })
-		part.pruner, err = tracepart.NewPruner(patterns, p.integer("span_pruning_min_spans", defaultPrunedSpans, 2, math.MaxInt32),
-			p.integer("span_pruning_max_parent_depth", defaultPrunedDepth, tracepart.All, math.MaxInt32))
+	s.Prunes = p.boolean("span_pruning") || (prunes && p.Get("span_pruning") == "" && p.Get("part") == "")
+	if s.Prunes {
+		s.GroupBy = strings.FieldsFunc(p.Get("span_pruning_group_by"), func(r rune) bool { return r == ',' || r == ' ' })
+		s.MinSpans = p.integer("span_pruning_min_spans", defaultPrunedSpans, 2, math.MaxInt32)
+		s.ParentDepth = p.integer("span_pruning_max_parent_depth", defaultPrunedDepth, tracepart.All, math.MaxInt32)
+		_, err := tracepart.NewPruner(s.GroupBy, s.MinSpans, s.ParentDepth)
 		p.invalid("span pruning", err)
 	}
-	return part
+	if s.Query == "" && !s.Prunes {
+		return tracePart{}
+	}
+	return tracePart{&s}
 }
 
 // share parses the parameter part.
@@ -97,37 +97,20 @@ type reduction struct {
 	pruned  pruneStatus
 }
 
-// canStream reports whether the part can be selected from some spans after the other.
-func (p tracePart) canStream() bool { return p.filter == nil || !p.filter.NeedsWholeTrace() }
+// staysWhole reports whether the result of the selection stands for the whole trace.
+func (p tracePart) staysWhole(kept *tracepart.Part) bool { return kept.WasPruned && p.Query == "" }
 
-// apply sets otlp to the part of a trace. It leaves otlp as it is if the trace was pruned before and has no filter.
-func (p tracePart) apply(ctx context.Context, all tracepart.Spans, otlp *[]byte) (how reduction, _ error) {
-	if p.filter != nil {
-		kept, dropped, err := p.filter.Apply(ctx, all)
-		if err != nil {
-			return how, peer.StatusOf(err)
-		}
-		*otlp = kept
-		all = tracepart.InMemory(kept)
-		if dropped > 0 {
-			how.omitted = append(how.omitted, fmt.Sprintf("%d spans that the parameter q does not select", dropped))
-		}
+func reductionOf(kept *tracepart.Part) (how reduction) {
+	if kept.Filtered > 0 {
+		how.omitted = append(how.omitted, fmt.Sprintf("%d spans that the parameter q does not select", kept.Filtered))
 	}
-	if p.pruner == nil {
-		return how, nil
-	}
-	kept, dropped, err := p.pruner.Apply(ctx, all)
 	switch {
-	case errors.Is(err, tracepart.ErrPruned):
+	case kept.WasPruned:
 		how.pruned = prunedBeforeArrival
 		how.omitted = append(how.omitted, "spans that were replaced by summaries before the trace arrived")
-		return how, nil
-	case err != nil:
-		return how, peer.StatusOf(err)
-	case dropped > 0:
+	case kept.Pruned > 0:
 		how.pruned = prunedByLookup
-		how.omitted = append(how.omitted, fmt.Sprintf("%d spans that span_pruning has replaced by summaries", dropped))
+		how.omitted = append(how.omitted, fmt.Sprintf("%d spans that span_pruning has replaced by summaries", kept.Pruned))
 	}
-	*otlp = kept
-	return how, nil
+	return how
 }

@@ -2,23 +2,19 @@ package frontend
 
 import (
 	"context"
-	"slices"
 
 	"google.golang.org/grpc/codes"
 
+	"github.com/ringctl/ringctl/engine/internal/node/peer"
 	"github.com/ringctl/ringctl/engine/internal/query"
-	"github.com/ringctl/ringctl/engine/internal/read/tracepart"
+	"github.com/ringctl/ringctl/engine/internal/query/search"
+	"github.com/ringctl/ringctl/engine/internal/query/tracepart"
+	"github.com/ringctl/ringctl/engine/internal/storage/recent"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
 // Filters and pruning exist for the traces that are too large to show. So a trace that does not fit into the memory of
-// a query passes through them one share of its spans after the other.
-
-// The numbers of shares of such a trace: at first, and at most.
-const (
-	firstShares = 4
-	maxShares   = 1024
-)
+// a query is not fetched. It passes through them as a stream, in the place that evaluates it for a search.
 
 // reduceTrace returns a part of a trace. If even that is too large, or takes too long, a client that accepts a cut
 // trace gets a part of the earliest spans.
@@ -26,8 +22,8 @@ func (s *session) reduceTrace(id trace.ID, w timeRange, part tracePart) (*result
 	cuts := s.cutsTrace
 	s.cutsTrace = false
 	found, how, err := s.reduceInMemory(id, w, part)
-	if codeOf(err) == codes.ResourceExhausted && part.canStream() {
-		found, how, err = s.reduceInShares(id, w, part)
+	if codeOf(err) == codes.ResourceExhausted && !query.NeedsWholeTraces(part.Query) {
+		found, how, err = s.reduceInPlace(id, w, part)
 	}
 	s.cutsTrace = cuts
 	isTooSlow := codeOf(err) == codes.DeadlineExceeded && s.ctx.Err() == nil
@@ -59,12 +55,39 @@ func (s *session) reduceInMemory(id trace.ID, w timeRange, part tracePart) (*res
 		return nil, reduction{}, err
 	}
 	memory.budget.Trim(0)
-	how, err := part.apply(s.ctx, tracepart.InMemory(found.Trace), &found.Trace)
+	kept, err := s.selectFrom(found.Trace, part, memory)
+	if err != nil {
+		return nil, reduction{}, peer.StatusOf(err)
+	}
+	if !part.staysWhole(kept) {
+		found.Trace = kept.OTLP
+	}
 	s.results.Trim(int64(len(found.Trace)))
-	return found, how, err
+	return found, reductionOf(kept), nil
 }
 
-func (s *session) reduceInShares(id trace.ID, w timeRange, part tracePart) (*result, reduction, error) {
+// columnsPerByte estimates the memory of the columns of a trace per byte of its encoding.
+const columnsPerByte = 4
+
+func (s *session) selectFrom(otlp []byte, part tracePart, memory responseMemory) (*tracepart.Part, error) {
+	if part.Query == "" {
+		return part.Prune(s.ctx, tracepart.InMemory(otlp))
+	}
+	if err := memory.reserve(columnsPerByte * len(otlp)); err != nil {
+		return nil, err
+	}
+	source, err := recent.NewSource("trace", otlp)
+	if err != nil {
+		return nil, err
+	}
+	var pieces tracepart.Pieces
+	for _, segment := range source.Segments() {
+		pieces = append(pieces, tracepart.Piece{Segment: segment})
+	}
+	return part.Apply(s.ctx, pieces)
+}
+
+func (s *session) reduceInPlace(id trace.ID, w timeRange, part tracePart) (*result, reduction, error) {
 	s.releaseResults()
 	if timeout := s.f.cfg.Timeout; timeout > 0 { // leaves time for the earliest spans
 		outer := s.ctx
@@ -75,60 +98,31 @@ func (s *session) reduceInShares(id trace.ID, w timeRange, part tracePart) (*res
 			s.ctx = outer
 		}()
 	}
-	r := &shareReader{s: s, id: id, w: w, sum: &result{Response: new(query.Response)}}
-	for i := range uint32(firstShares) {
-		r.shares = append(r.shares, trace.Share{Index: i, Of: firstShares})
-	}
-	how, err := part.apply(s.ctx, r.each, &r.sum.Trace)
-	staysWhole := how.pruned == prunedBeforeArrival && part.filter == nil
-	if err == nil && (staysWhole || r.sum.TraceExceeds(s.limits.traceBytes)) {
-		err = errTraceTooLarge
-	}
-	if err == nil {
-		r.sum.Trace, err = separateSharedIDs(r.sum.Trace)
-	}
-	return r.sum, how, err
-}
-
-// shareReader reads a trace in shares that fit into memory.
-type shareReader struct {
-	s      *session
-	id     trace.ID
-	w      timeRange
-	shares []trace.Share // together they have each span once
-	sum    *result       // gets the gaps
-}
-
-// each implements [tracepart.Spans].
-func (r *shareReader) each(visit func(otlp []byte) error) error {
-	for i := 0; i < len(r.shares); {
-		found, err := r.s.run(query.Request{TraceID: &r.id, TraceShare: r.shares[i]}, r.w)
-		switch {
-		case codeOf(err) == codes.ResourceExhausted && r.shares[i].Of < maxShares:
-			r.halveFrom(i)
-		case err != nil:
-			return err
-		default:
-			for _, g := range found.Gaps() {
-				if !slices.Contains(r.sum.Missing, g) {
-					r.sum.AddGaps(g)
-				}
-			}
-			if err := visit(found.Trace); err != nil {
-				return err
-			}
-			i++
+	sum := &result{Response: &query.Response{Search: new(search.Result)}}
+	var found []search.Trace
+	for _, tenantID := range s.tenants {
+		if s.isPinned(tenantID, id) { // a search does not see the pinned copy, which may have further spans
+			return nil, reduction{}, errTraceTooLarge
 		}
-		r.s.releaseResults()
+		req := search.Request{Query: "{}", Tenant: tenantID, Selection: part.Selection}
+		some, err := s.searchSome(req, true, w, map[trace.ID]*search.Trace{id: nil}, sum)
+		if err != nil {
+			return nil, reduction{}, err
+		}
+		found = append(found, some...)
 	}
-	return nil
-}
-
-// halveFrom divides a share and all later ones, which are about as large.
-func (r *shareReader) halveFrom(first int) {
-	var halves []trace.Share
-	for _, x := range r.shares[first:] {
-		halves = append(halves, trace.Share{Index: x.Index, Of: 2 * x.Of}, trace.Share{Index: x.Index + x.Of, Of: 2 * x.Of})
+	// A node of the previous release returns no part.
+	if len(found) != 1 || found[0].Part == nil || found[0].Unsure || part.staysWhole(found[0].Part) {
+		return nil, reduction{}, errTraceTooLarge
 	}
-	r.shares = append(r.shares[:first], halves...)
+	otlp, err := separateSharedIDs(found[0].Part.OTLP)
+	sum.Response = &query.Response{Trace: otlp, Missing: sum.Gaps()}
+	switch {
+	case err != nil:
+	case sum.TraceExceeds(s.limits.traceBytes):
+		err = errTraceTooLarge
+	default:
+		err = s.checkComplete(sum)
+	}
+	return sum, reductionOf(found[0].Part), err
 }

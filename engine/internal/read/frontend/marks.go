@@ -51,6 +51,15 @@ func (s *session) addPinned(req *query.Request, found *result) error {
 	return req.Merge(s.ctx, found.Response, &query.Response{Trace: otlp})
 }
 
+// isPinned reports whether a trace may have a pinned copy.
+func (s *session) isPinned(tenantID string, id trace.ID) bool {
+	if s.f.cfg.Marks == nil {
+		return false
+	}
+	otlp, err := s.f.cfg.Marks.PinnedSpans(s.ctx, tenantID, id)
+	return err != nil || len(otlp) > 0
+}
+
 // WholeTrace returns all spans of a trace as OTLP TracesData, which is empty for an unknown trace. It fails if some
 // that this installation has taken may be missing.
 func (f *Frontend) WholeTrace(ctx context.Context, tenantID string, id trace.ID) (otlp []byte, err error) {

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"google.golang.org/protobuf/proto"
 
@@ -21,6 +22,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/query/metrics"
 	"github.com/ringctl/ringctl/engine/internal/query/querytest"
 	"github.com/ringctl/ringctl/engine/internal/query/search"
+	"github.com/ringctl/ringctl/engine/internal/query/tracepart"
 	"github.com/ringctl/ringctl/engine/internal/read/frontend/tempopb"
 	"github.com/ringctl/ringctl/engine/internal/storage/recent"
 	"github.com/ringctl/ringctl/engine/internal/support/budget"
@@ -99,7 +101,10 @@ func TestRunawayTraceFailsNoQuery(t *testing.T) {
 }
 
 func TestTraceOverTheLimitIsReducedAsAWhole(t *testing.T) {
-	f := scatter(t, rand.New(rand.NewSource(1)), [][]byte{runawaySpans(1, 400)}).frontend()
+	a := newArrivals(t, rand.New(rand.NewSource(1)))
+	a.send(nil)
+	a.upload(time.Unix(0, querytest.Epoch), runawaySpans(1, 400))
+	f := a.f
 	api := http.NewServeMux()
 	f.cfg.Limits = func(string) tenant.Limits { return tenant.Limits{Global: tenant.Global{MaxBytesPerTrace: 2000}} }
 	f.Routes(api)
@@ -111,6 +116,24 @@ func TestTraceOverTheLimitIsReducedAsAWhole(t *testing.T) {
 		got := spanNames(t, call(api, http.MethodGet, "/api/v2/traces/7?"+params).Body.Bytes())
 		if !strings.Contains(strings.Replace(got, "worker poll]", "poll worker]", 1), want) {
 			t.Errorf("%s: got %s, want %s", params, got, want)
+		}
+	}
+}
+
+func TestScatteredTraceIsReducedInOnePlace(t *testing.T) {
+	const spans = 200
+	for seed := range int64(20) {
+		f := scatterTraces(t, rand.New(rand.NewSource(seed)), [][]byte{runawaySpans(1, spans)}, true).frontend()
+		for selection, want := range map[*tracepart.Selection]string{
+			{Prunes: true, MinSpans: 5}:                               "198 spans that span_pruning",
+			{Query: `{ name = "worker" }`}:                            "199 spans that the parameter q",
+			{Query: `{ span:id = "0000000000000009" }`, Ancestors: 1}: "198 spans that the parameter q",
+		} {
+			s := &session{f: f, ctx: t.Context(), tenants: []string{""}}
+			got, how, err := s.reduceInPlace(trace.ID{15: 7}, timeRange{}, tracePart{selection})
+			if err != nil || len(got.Gaps()) > 0 || len(how.omitted) != 1 || !strings.HasPrefix(how.omitted[0], want) {
+				t.Fatalf("seed %d, %+v: got %+v and the error %v, want %s", seed, selection, how, err, want)
+			}
 		}
 	}
 }

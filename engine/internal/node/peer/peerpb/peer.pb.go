@@ -1211,6 +1211,7 @@ type SearchQuery struct {
 	SpanKeys          bool                   `protobuf:"varint,10,opt,name=span_keys,json=spanKeys,proto3" json:"span_keys,omitempty"`
 	Order             string                 `protobuf:"bytes,11,opt,name=order,proto3" json:"order,omitempty"`
 	After             *Position              `protobuf:"bytes,12,opt,name=after,proto3" json:"after,omitempty"`
+	Selection         *Selection             `protobuf:"bytes,13,opt,name=selection,proto3" json:"selection,omitempty"`
 	unknownFields     protoimpl.UnknownFields
 	sizeCache         protoimpl.SizeCache
 }
@@ -1329,6 +1330,175 @@ func (x *SearchQuery) GetAfter() *Position {
 	return nil
 }
 
+func (x *SearchQuery) GetSelection() *Selection {
+	if x != nil {
+		return x.Selection
+	}
+	return nil
+}
+
+// Selection is tracepart.Selection.
+type Selection struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Query         string                 `protobuf:"bytes,1,opt,name=query,proto3" json:"query,omitempty"`
+	Ancestors     int64                  `protobuf:"zigzag64,2,opt,name=ancestors,proto3" json:"ancestors,omitempty"`
+	Descendants   int64                  `protobuf:"zigzag64,3,opt,name=descendants,proto3" json:"descendants,omitempty"`
+	Prunes        bool                   `protobuf:"varint,4,opt,name=prunes,proto3" json:"prunes,omitempty"`
+	GroupBy       []string               `protobuf:"bytes,5,rep,name=group_by,json=groupBy,proto3" json:"group_by,omitempty"`
+	MinSpans      int64                  `protobuf:"zigzag64,6,opt,name=min_spans,json=minSpans,proto3" json:"min_spans,omitempty"`
+	ParentDepth   int64                  `protobuf:"zigzag64,7,opt,name=parent_depth,json=parentDepth,proto3" json:"parent_depth,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Selection) Reset() {
+	*x = Selection{}
+	mi := &file_peer_proto_msgTypes[14]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Selection) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Selection) ProtoMessage() {}
+
+func (x *Selection) ProtoReflect() protoreflect.Message {
+	mi := &file_peer_proto_msgTypes[14]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Selection.ProtoReflect.Descriptor instead.
+func (*Selection) Descriptor() ([]byte, []int) {
+	return file_peer_proto_rawDescGZIP(), []int{14}
+}
+
+func (x *Selection) GetQuery() string {
+	if x != nil {
+		return x.Query
+	}
+	return ""
+}
+
+func (x *Selection) GetAncestors() int64 {
+	if x != nil {
+		return x.Ancestors
+	}
+	return 0
+}
+
+func (x *Selection) GetDescendants() int64 {
+	if x != nil {
+		return x.Descendants
+	}
+	return 0
+}
+
+func (x *Selection) GetPrunes() bool {
+	if x != nil {
+		return x.Prunes
+	}
+	return false
+}
+
+func (x *Selection) GetGroupBy() []string {
+	if x != nil {
+		return x.GroupBy
+	}
+	return nil
+}
+
+func (x *Selection) GetMinSpans() int64 {
+	if x != nil {
+		return x.MinSpans
+	}
+	return 0
+}
+
+func (x *Selection) GetParentDepth() int64 {
+	if x != nil {
+		return x.ParentDepth
+	}
+	return 0
+}
+
+// TracePart is tracepart.Part.
+type TracePart struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Otlp          []byte                 `protobuf:"bytes,1,opt,name=otlp,proto3" json:"otlp,omitempty"`
+	Filtered      int64                  `protobuf:"varint,2,opt,name=filtered,proto3" json:"filtered,omitempty"`
+	Pruned        int64                  `protobuf:"varint,3,opt,name=pruned,proto3" json:"pruned,omitempty"`
+	WasPruned     bool                   `protobuf:"varint,4,opt,name=was_pruned,json=wasPruned,proto3" json:"was_pruned,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TracePart) Reset() {
+	*x = TracePart{}
+	mi := &file_peer_proto_msgTypes[15]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TracePart) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TracePart) ProtoMessage() {}
+
+func (x *TracePart) ProtoReflect() protoreflect.Message {
+	mi := &file_peer_proto_msgTypes[15]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TracePart.ProtoReflect.Descriptor instead.
+func (*TracePart) Descriptor() ([]byte, []int) {
+	return file_peer_proto_rawDescGZIP(), []int{15}
+}
+
+func (x *TracePart) GetOtlp() []byte {
+	if x != nil {
+		return x.Otlp
+	}
+	return nil
+}
+
+func (x *TracePart) GetFiltered() int64 {
+	if x != nil {
+		return x.Filtered
+	}
+	return 0
+}
+
+func (x *TracePart) GetPruned() int64 {
+	if x != nil {
+		return x.Pruned
+	}
+	return 0
+}
+
+func (x *TracePart) GetWasPruned() bool {
+	if x != nil {
+		return x.WasPruned
+	}
+	return false
+}
+
 // Position is the place of a trace in the order of a search.
 type Position struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1340,7 +1510,7 @@ type Position struct {
 
 func (x *Position) Reset() {
 	*x = Position{}
-	mi := &file_peer_proto_msgTypes[14]
+	mi := &file_peer_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1352,7 +1522,7 @@ func (x *Position) String() string {
 func (*Position) ProtoMessage() {}
 
 func (x *Position) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[14]
+	mi := &file_peer_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1365,7 +1535,7 @@ func (x *Position) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Position.ProtoReflect.Descriptor instead.
 func (*Position) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{14}
+	return file_peer_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Position) GetKey() int64 {
@@ -1403,7 +1573,7 @@ type MetricsQuery struct {
 
 func (x *MetricsQuery) Reset() {
 	*x = MetricsQuery{}
-	mi := &file_peer_proto_msgTypes[15]
+	mi := &file_peer_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1415,7 +1585,7 @@ func (x *MetricsQuery) String() string {
 func (*MetricsQuery) ProtoMessage() {}
 
 func (x *MetricsQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[15]
+	mi := &file_peer_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1428,7 +1598,7 @@ func (x *MetricsQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MetricsQuery.ProtoReflect.Descriptor instead.
 func (*MetricsQuery) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{15}
+	return file_peer_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *MetricsQuery) GetQuery() string {
@@ -1536,7 +1706,7 @@ type Tally struct {
 
 func (x *Tally) Reset() {
 	*x = Tally{}
-	mi := &file_peer_proto_msgTypes[16]
+	mi := &file_peer_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1548,7 +1718,7 @@ func (x *Tally) String() string {
 func (*Tally) ProtoMessage() {}
 
 func (x *Tally) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[16]
+	mi := &file_peer_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1561,7 +1731,7 @@ func (x *Tally) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Tally.ProtoReflect.Descriptor instead.
 func (*Tally) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{16}
+	return file_peer_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Tally) GetSide() string {
@@ -1615,7 +1785,7 @@ type TagsQuery struct {
 
 func (x *TagsQuery) Reset() {
 	*x = TagsQuery{}
-	mi := &file_peer_proto_msgTypes[17]
+	mi := &file_peer_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1627,7 +1797,7 @@ func (x *TagsQuery) String() string {
 func (*TagsQuery) ProtoMessage() {}
 
 func (x *TagsQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[17]
+	mi := &file_peer_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1640,7 +1810,7 @@ func (x *TagsQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagsQuery.ProtoReflect.Descriptor instead.
 func (*TagsQuery) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{17}
+	return file_peer_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *TagsQuery) GetScope() uint32 {
@@ -1715,7 +1885,7 @@ type TagValuesQuery struct {
 
 func (x *TagValuesQuery) Reset() {
 	*x = TagValuesQuery{}
-	mi := &file_peer_proto_msgTypes[18]
+	mi := &file_peer_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1727,7 +1897,7 @@ func (x *TagValuesQuery) String() string {
 func (*TagValuesQuery) ProtoMessage() {}
 
 func (x *TagValuesQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[18]
+	mi := &file_peer_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1740,7 +1910,7 @@ func (x *TagValuesQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagValuesQuery.ProtoReflect.Descriptor instead.
 func (*TagValuesQuery) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{18}
+	return file_peer_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *TagValuesQuery) GetTag() string {
@@ -1811,7 +1981,7 @@ type TagTraces struct {
 
 func (x *TagTraces) Reset() {
 	*x = TagTraces{}
-	mi := &file_peer_proto_msgTypes[19]
+	mi := &file_peer_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1823,7 +1993,7 @@ func (x *TagTraces) String() string {
 func (*TagTraces) ProtoMessage() {}
 
 func (x *TagTraces) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[19]
+	mi := &file_peer_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1836,7 +2006,7 @@ func (x *TagTraces) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagTraces.ProtoReflect.Descriptor instead.
 func (*TagTraces) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{19}
+	return file_peer_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *TagTraces) GetTokens() *TokenRanges {
@@ -1870,7 +2040,7 @@ type TokenRanges struct {
 
 func (x *TokenRanges) Reset() {
 	*x = TokenRanges{}
-	mi := &file_peer_proto_msgTypes[20]
+	mi := &file_peer_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1882,7 +2052,7 @@ func (x *TokenRanges) String() string {
 func (*TokenRanges) ProtoMessage() {}
 
 func (x *TokenRanges) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[20]
+	mi := &file_peer_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1895,7 +2065,7 @@ func (x *TokenRanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TokenRanges.ProtoReflect.Descriptor instead.
 func (*TokenRanges) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{20}
+	return file_peer_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *TokenRanges) GetFirst() []uint32 {
@@ -1922,7 +2092,7 @@ type IDRanges struct {
 
 func (x *IDRanges) Reset() {
 	*x = IDRanges{}
-	mi := &file_peer_proto_msgTypes[21]
+	mi := &file_peer_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1934,7 +2104,7 @@ func (x *IDRanges) String() string {
 func (*IDRanges) ProtoMessage() {}
 
 func (x *IDRanges) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[21]
+	mi := &file_peer_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1947,7 +2117,7 @@ func (x *IDRanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IDRanges.ProtoReflect.Descriptor instead.
 func (*IDRanges) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{21}
+	return file_peer_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *IDRanges) GetFirst() [][]byte {
@@ -1996,7 +2166,7 @@ type QueryResponse struct {
 
 func (x *QueryResponse) Reset() {
 	*x = QueryResponse{}
-	mi := &file_peer_proto_msgTypes[22]
+	mi := &file_peer_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2008,7 +2178,7 @@ func (x *QueryResponse) String() string {
 func (*QueryResponse) ProtoMessage() {}
 
 func (x *QueryResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[22]
+	mi := &file_peer_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2021,7 +2191,7 @@ func (x *QueryResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueryResponse.ProtoReflect.Descriptor instead.
 func (*QueryResponse) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{22}
+	return file_peer_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *QueryResponse) GetResult() []byte {
@@ -2176,7 +2346,7 @@ type Gap struct {
 
 func (x *Gap) Reset() {
 	*x = Gap{}
-	mi := &file_peer_proto_msgTypes[23]
+	mi := &file_peer_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2188,7 +2358,7 @@ func (x *Gap) String() string {
 func (*Gap) ProtoMessage() {}
 
 func (x *Gap) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[23]
+	mi := &file_peer_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2201,7 +2371,7 @@ func (x *Gap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Gap.ProtoReflect.Descriptor instead.
 func (*Gap) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{23}
+	return file_peer_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Gap) GetCode() uint32 {
@@ -2239,7 +2409,7 @@ type Stats struct {
 
 func (x *Stats) Reset() {
 	*x = Stats{}
-	mi := &file_peer_proto_msgTypes[24]
+	mi := &file_peer_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2251,7 +2421,7 @@ func (x *Stats) String() string {
 func (*Stats) ProtoMessage() {}
 
 func (x *Stats) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[24]
+	mi := &file_peer_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2264,7 +2434,7 @@ func (x *Stats) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Stats.ProtoReflect.Descriptor instead.
 func (*Stats) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{24}
+	return file_peer_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Stats) GetTraces() int64 {
@@ -2322,7 +2492,7 @@ type Attribute struct {
 
 func (x *Attribute) Reset() {
 	*x = Attribute{}
-	mi := &file_peer_proto_msgTypes[25]
+	mi := &file_peer_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2334,7 +2504,7 @@ func (x *Attribute) String() string {
 func (*Attribute) ProtoMessage() {}
 
 func (x *Attribute) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[25]
+	mi := &file_peer_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2347,7 +2517,7 @@ func (x *Attribute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Attribute.ProtoReflect.Descriptor instead.
 func (*Attribute) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{25}
+	return file_peer_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Attribute) GetKey() []byte {
@@ -2390,7 +2560,7 @@ type SearchResult struct {
 
 func (x *SearchResult) Reset() {
 	*x = SearchResult{}
-	mi := &file_peer_proto_msgTypes[26]
+	mi := &file_peer_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2402,7 +2572,7 @@ func (x *SearchResult) String() string {
 func (*SearchResult) ProtoMessage() {}
 
 func (x *SearchResult) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[26]
+	mi := &file_peer_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2415,7 +2585,7 @@ func (x *SearchResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SearchResult.ProtoReflect.Descriptor instead.
 func (*SearchResult) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{26}
+	return file_peer_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *SearchResult) GetTraces() []*TraceResult {
@@ -2457,13 +2627,14 @@ type TraceResult struct {
 	Sets          []*SpanSet             `protobuf:"bytes,7,rep,name=sets,proto3" json:"sets,omitempty"`
 	Services      []*ServiceStats        `protobuf:"bytes,8,rep,name=services,proto3" json:"services,omitempty"`
 	Unsure        bool                   `protobuf:"varint,9,opt,name=unsure,proto3" json:"unsure,omitempty"` // search.Trace.Unsure
+	Part          *TracePart             `protobuf:"bytes,10,opt,name=part,proto3" json:"part,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *TraceResult) Reset() {
 	*x = TraceResult{}
-	mi := &file_peer_proto_msgTypes[27]
+	mi := &file_peer_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2475,7 +2646,7 @@ func (x *TraceResult) String() string {
 func (*TraceResult) ProtoMessage() {}
 
 func (x *TraceResult) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[27]
+	mi := &file_peer_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2488,7 +2659,7 @@ func (x *TraceResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TraceResult.ProtoReflect.Descriptor instead.
 func (*TraceResult) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{27}
+	return file_peer_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *TraceResult) GetId() []byte {
@@ -2554,6 +2725,13 @@ func (x *TraceResult) GetUnsure() bool {
 	return false
 }
 
+func (x *TraceResult) GetPart() *TracePart {
+	if x != nil {
+		return x.Part
+	}
+	return nil
+}
+
 type SpanSet struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Matched       int64                  `protobuf:"varint,1,opt,name=matched,proto3" json:"matched,omitempty"`
@@ -2567,7 +2745,7 @@ type SpanSet struct {
 
 func (x *SpanSet) Reset() {
 	*x = SpanSet{}
-	mi := &file_peer_proto_msgTypes[28]
+	mi := &file_peer_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2579,7 +2757,7 @@ func (x *SpanSet) String() string {
 func (*SpanSet) ProtoMessage() {}
 
 func (x *SpanSet) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[28]
+	mi := &file_peer_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2592,7 +2770,7 @@ func (x *SpanSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SpanSet.ProtoReflect.Descriptor instead.
 func (*SpanSet) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{28}
+	return file_peer_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *SpanSet) GetMatched() int64 {
@@ -2643,7 +2821,7 @@ type SpanResult struct {
 
 func (x *SpanResult) Reset() {
 	*x = SpanResult{}
-	mi := &file_peer_proto_msgTypes[29]
+	mi := &file_peer_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2655,7 +2833,7 @@ func (x *SpanResult) String() string {
 func (*SpanResult) ProtoMessage() {}
 
 func (x *SpanResult) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[29]
+	mi := &file_peer_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2668,7 +2846,7 @@ func (x *SpanResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SpanResult.ProtoReflect.Descriptor instead.
 func (*SpanResult) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{29}
+	return file_peer_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *SpanResult) GetId() uint64 {
@@ -2719,7 +2897,7 @@ type ServiceStats struct {
 
 func (x *ServiceStats) Reset() {
 	*x = ServiceStats{}
-	mi := &file_peer_proto_msgTypes[30]
+	mi := &file_peer_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2731,7 +2909,7 @@ func (x *ServiceStats) String() string {
 func (*ServiceStats) ProtoMessage() {}
 
 func (x *ServiceStats) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[30]
+	mi := &file_peer_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2744,7 +2922,7 @@ func (x *ServiceStats) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServiceStats.ProtoReflect.Descriptor instead.
 func (*ServiceStats) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{30}
+	return file_peer_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *ServiceStats) GetName() []byte {
@@ -2798,7 +2976,7 @@ type MetricsResult struct {
 
 func (x *MetricsResult) Reset() {
 	*x = MetricsResult{}
-	mi := &file_peer_proto_msgTypes[31]
+	mi := &file_peer_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2810,7 +2988,7 @@ func (x *MetricsResult) String() string {
 func (*MetricsResult) ProtoMessage() {}
 
 func (x *MetricsResult) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[31]
+	mi := &file_peer_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2823,7 +3001,7 @@ func (x *MetricsResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MetricsResult.ProtoReflect.Descriptor instead.
 func (*MetricsResult) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{31}
+	return file_peer_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *MetricsResult) GetStart() int64 {
@@ -2900,7 +3078,7 @@ type Series struct {
 
 func (x *Series) Reset() {
 	*x = Series{}
-	mi := &file_peer_proto_msgTypes[32]
+	mi := &file_peer_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2912,7 +3090,7 @@ func (x *Series) String() string {
 func (*Series) ProtoMessage() {}
 
 func (x *Series) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[32]
+	mi := &file_peer_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2925,7 +3103,7 @@ func (x *Series) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Series.ProtoReflect.Descriptor instead.
 func (*Series) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{32}
+	return file_peer_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Series) GetLabels() []*Attribute {
@@ -2996,7 +3174,7 @@ type Exemplar struct {
 
 func (x *Exemplar) Reset() {
 	*x = Exemplar{}
-	mi := &file_peer_proto_msgTypes[33]
+	mi := &file_peer_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3008,7 +3186,7 @@ func (x *Exemplar) String() string {
 func (*Exemplar) ProtoMessage() {}
 
 func (x *Exemplar) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[33]
+	mi := &file_peer_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3021,7 +3199,7 @@ func (x *Exemplar) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Exemplar.ProtoReflect.Descriptor instead.
 func (*Exemplar) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{33}
+	return file_peer_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Exemplar) GetLabels() []*Attribute {
@@ -3067,7 +3245,7 @@ type TagsResult struct {
 
 func (x *TagsResult) Reset() {
 	*x = TagsResult{}
-	mi := &file_peer_proto_msgTypes[34]
+	mi := &file_peer_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3079,7 +3257,7 @@ func (x *TagsResult) String() string {
 func (*TagsResult) ProtoMessage() {}
 
 func (x *TagsResult) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[34]
+	mi := &file_peer_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3092,7 +3270,7 @@ func (x *TagsResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagsResult.ProtoReflect.Descriptor instead.
 func (*TagsResult) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{34}
+	return file_peer_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *TagsResult) GetScopes() []*ScopeTags {
@@ -3154,7 +3332,7 @@ type ScopeTags struct {
 
 func (x *ScopeTags) Reset() {
 	*x = ScopeTags{}
-	mi := &file_peer_proto_msgTypes[35]
+	mi := &file_peer_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3166,7 +3344,7 @@ func (x *ScopeTags) String() string {
 func (*ScopeTags) ProtoMessage() {}
 
 func (x *ScopeTags) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[35]
+	mi := &file_peer_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3179,7 +3357,7 @@ func (x *ScopeTags) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScopeTags.ProtoReflect.Descriptor instead.
 func (*ScopeTags) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{35}
+	return file_peer_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *ScopeTags) GetScope() uint32 {
@@ -3212,7 +3390,7 @@ type TagValuesResult struct {
 
 func (x *TagValuesResult) Reset() {
 	*x = TagValuesResult{}
-	mi := &file_peer_proto_msgTypes[36]
+	mi := &file_peer_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3224,7 +3402,7 @@ func (x *TagValuesResult) String() string {
 func (*TagValuesResult) ProtoMessage() {}
 
 func (x *TagValuesResult) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[36]
+	mi := &file_peer_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3237,7 +3415,7 @@ func (x *TagValuesResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagValuesResult.ProtoReflect.Descriptor instead.
 func (*TagValuesResult) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{36}
+	return file_peer_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *TagValuesResult) GetValues() []*TagValue {
@@ -3307,7 +3485,7 @@ type TagValue struct {
 
 func (x *TagValue) Reset() {
 	*x = TagValue{}
-	mi := &file_peer_proto_msgTypes[37]
+	mi := &file_peer_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3319,7 +3497,7 @@ func (x *TagValue) String() string {
 func (*TagValue) ProtoMessage() {}
 
 func (x *TagValue) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[37]
+	mi := &file_peer_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3332,7 +3510,7 @@ func (x *TagValue) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagValue.ProtoReflect.Descriptor instead.
 func (*TagValue) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{37}
+	return file_peer_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *TagValue) GetType() uint32 {
@@ -3370,7 +3548,7 @@ type MetricsResult_Function struct {
 
 func (x *MetricsResult_Function) Reset() {
 	*x = MetricsResult_Function{}
-	mi := &file_peer_proto_msgTypes[41]
+	mi := &file_peer_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3382,7 +3560,7 @@ func (x *MetricsResult_Function) String() string {
 func (*MetricsResult_Function) ProtoMessage() {}
 
 func (x *MetricsResult_Function) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[41]
+	mi := &file_peer_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3395,7 +3573,7 @@ func (x *MetricsResult_Function) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MetricsResult_Function.ProtoReflect.Descriptor instead.
 func (*MetricsResult_Function) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{31, 0}
+	return file_peer_proto_rawDescGZIP(), []int{33, 0}
 }
 
 func (x *MetricsResult_Function) GetFunction() uint32 {
@@ -3548,7 +3726,7 @@ const file_peer_proto_rawDesc = "" +
 	"\x06blocks\x18\x03 \x03(\tR\x06blocks\x12\x1c\n" +
 	"\tsummaries\x18\x04 \x03(\tR\tsummaries\x12\x1f\n" +
 	"\vrenews_list\x18\x05 \x01(\bR\n" +
-	"renewsList\"\xbf\x03\n" +
+	"renewsList\"\xf9\x03\n" +
 	"\vSearchQuery\x12\x14\n" +
 	"\x05query\x18\x01 \x01(\tR\x05query\x12\x14\n" +
 	"\x05start\x18\x02 \x01(\x03R\x05start\x12\x10\n" +
@@ -3562,7 +3740,22 @@ const file_peer_proto_rawDesc = "" +
 	"\tspan_keys\x18\n" +
 	" \x01(\bR\bspanKeys\x12\x14\n" +
 	"\x05order\x18\v \x01(\tR\x05order\x12/\n" +
-	"\x05after\x18\f \x01(\v2\x19.ringctl.peer.v1.PositionR\x05after\"7\n" +
+	"\x05after\x18\f \x01(\v2\x19.ringctl.peer.v1.PositionR\x05after\x128\n" +
+	"\tselection\x18\r \x01(\v2\x1a.ringctl.peer.v1.SelectionR\tselection\"\xd4\x01\n" +
+	"\tSelection\x12\x14\n" +
+	"\x05query\x18\x01 \x01(\tR\x05query\x12\x1c\n" +
+	"\tancestors\x18\x02 \x01(\x12R\tancestors\x12 \n" +
+	"\vdescendants\x18\x03 \x01(\x12R\vdescendants\x12\x16\n" +
+	"\x06prunes\x18\x04 \x01(\bR\x06prunes\x12\x19\n" +
+	"\bgroup_by\x18\x05 \x03(\tR\agroupBy\x12\x1b\n" +
+	"\tmin_spans\x18\x06 \x01(\x12R\bminSpans\x12!\n" +
+	"\fparent_depth\x18\a \x01(\x12R\vparentDepth\"r\n" +
+	"\tTracePart\x12\x12\n" +
+	"\x04otlp\x18\x01 \x01(\fR\x04otlp\x12\x1a\n" +
+	"\bfiltered\x18\x02 \x01(\x03R\bfiltered\x12\x16\n" +
+	"\x06pruned\x18\x03 \x01(\x03R\x06pruned\x12\x1d\n" +
+	"\n" +
+	"was_pruned\x18\x04 \x01(\bR\twasPruned\"7\n" +
 	"\bPosition\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\x12R\x03key\x12\x19\n" +
 	"\btrace_id\x18\x02 \x01(\fR\atraceId\"\xd4\x03\n" +
@@ -3662,7 +3855,7 @@ const file_peer_proto_rawDesc = "" +
 	"\x06traces\x18\x01 \x03(\v2\x1c.ringctl.peer.v1.TraceResultR\x06traces\x12,\n" +
 	"\x05stats\x18\x02 \x01(\v2\x16.ringctl.peer.v1.StatsR\x05stats\x12\x18\n" +
 	"\apartial\x18\x03 \x03(\tR\apartial\x12(\n" +
-	"\x04gaps\x18\x04 \x03(\v2\x14.ringctl.peer.v1.GapR\x04gaps\"\xa1\x02\n" +
+	"\x04gaps\x18\x04 \x03(\v2\x14.ringctl.peer.v1.GapR\x04gaps\"\xd1\x02\n" +
 	"\vTraceResult\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12\x19\n" +
 	"\bhas_root\x18\x02 \x01(\bR\ahasRoot\x12!\n" +
@@ -3672,7 +3865,9 @@ const file_peer_proto_rawDesc = "" +
 	"\x03end\x18\x06 \x01(\x03R\x03end\x12,\n" +
 	"\x04sets\x18\a \x03(\v2\x18.ringctl.peer.v1.SpanSetR\x04sets\x129\n" +
 	"\bservices\x18\b \x03(\v2\x1d.ringctl.peer.v1.ServiceStatsR\bservices\x12\x16\n" +
-	"\x06unsure\x18\t \x01(\bR\x06unsure\"\xc2\x01\n" +
+	"\x06unsure\x18\t \x01(\bR\x06unsure\x12.\n" +
+	"\x04part\x18\n" +
+	" \x01(\v2\x1a.ringctl.peer.v1.TracePartR\x04part\"\xc2\x01\n" +
 	"\aSpanSet\x12\x18\n" +
 	"\amatched\x18\x01 \x01(\x03R\amatched\x121\n" +
 	"\x05spans\x18\x02 \x03(\v2\x1b.ringctl.peer.v1.SpanResultR\x05spans\x12:\n" +
@@ -3774,7 +3969,7 @@ func file_peer_proto_rawDescGZIP() []byte {
 }
 
 var file_peer_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_peer_proto_msgTypes = make([]protoimpl.MessageInfo, 42)
+var file_peer_proto_msgTypes = make([]protoimpl.MessageInfo, 44)
 var file_peer_proto_goTypes = []any{
 	(Role)(0),                      // 0: ringctl.peer.v1.Role
 	(*PushRequest)(nil),            // 1: ringctl.peer.v1.PushRequest
@@ -3791,109 +3986,113 @@ var file_peer_proto_goTypes = []any{
 	(*SplitReport)(nil),            // 12: ringctl.peer.v1.SplitReport
 	(*JobRequest)(nil),             // 13: ringctl.peer.v1.JobRequest
 	(*SearchQuery)(nil),            // 14: ringctl.peer.v1.SearchQuery
-	(*Position)(nil),               // 15: ringctl.peer.v1.Position
-	(*MetricsQuery)(nil),           // 16: ringctl.peer.v1.MetricsQuery
-	(*Tally)(nil),                  // 17: ringctl.peer.v1.Tally
-	(*TagsQuery)(nil),              // 18: ringctl.peer.v1.TagsQuery
-	(*TagValuesQuery)(nil),         // 19: ringctl.peer.v1.TagValuesQuery
-	(*TagTraces)(nil),              // 20: ringctl.peer.v1.TagTraces
-	(*TokenRanges)(nil),            // 21: ringctl.peer.v1.TokenRanges
-	(*IDRanges)(nil),               // 22: ringctl.peer.v1.IDRanges
-	(*QueryResponse)(nil),          // 23: ringctl.peer.v1.QueryResponse
-	(*Gap)(nil),                    // 24: ringctl.peer.v1.Gap
-	(*Stats)(nil),                  // 25: ringctl.peer.v1.Stats
-	(*Attribute)(nil),              // 26: ringctl.peer.v1.Attribute
-	(*SearchResult)(nil),           // 27: ringctl.peer.v1.SearchResult
-	(*TraceResult)(nil),            // 28: ringctl.peer.v1.TraceResult
-	(*SpanSet)(nil),                // 29: ringctl.peer.v1.SpanSet
-	(*SpanResult)(nil),             // 30: ringctl.peer.v1.SpanResult
-	(*ServiceStats)(nil),           // 31: ringctl.peer.v1.ServiceStats
-	(*MetricsResult)(nil),          // 32: ringctl.peer.v1.MetricsResult
-	(*Series)(nil),                 // 33: ringctl.peer.v1.Series
-	(*Exemplar)(nil),               // 34: ringctl.peer.v1.Exemplar
-	(*TagsResult)(nil),             // 35: ringctl.peer.v1.TagsResult
-	(*ScopeTags)(nil),              // 36: ringctl.peer.v1.ScopeTags
-	(*TagValuesResult)(nil),        // 37: ringctl.peer.v1.TagValuesResult
-	(*TagValue)(nil),               // 38: ringctl.peer.v1.TagValue
-	nil,                            // 39: ringctl.peer.v1.QueryRequest.InputsEntry
-	nil,                            // 40: ringctl.peer.v1.OpenCheck.KnownOpenEntry
-	nil,                            // 41: ringctl.peer.v1.Located.BlocksEntry
-	(*MetricsResult_Function)(nil), // 42: ringctl.peer.v1.MetricsResult.Function
+	(*Selection)(nil),              // 15: ringctl.peer.v1.Selection
+	(*TracePart)(nil),              // 16: ringctl.peer.v1.TracePart
+	(*Position)(nil),               // 17: ringctl.peer.v1.Position
+	(*MetricsQuery)(nil),           // 18: ringctl.peer.v1.MetricsQuery
+	(*Tally)(nil),                  // 19: ringctl.peer.v1.Tally
+	(*TagsQuery)(nil),              // 20: ringctl.peer.v1.TagsQuery
+	(*TagValuesQuery)(nil),         // 21: ringctl.peer.v1.TagValuesQuery
+	(*TagTraces)(nil),              // 22: ringctl.peer.v1.TagTraces
+	(*TokenRanges)(nil),            // 23: ringctl.peer.v1.TokenRanges
+	(*IDRanges)(nil),               // 24: ringctl.peer.v1.IDRanges
+	(*QueryResponse)(nil),          // 25: ringctl.peer.v1.QueryResponse
+	(*Gap)(nil),                    // 26: ringctl.peer.v1.Gap
+	(*Stats)(nil),                  // 27: ringctl.peer.v1.Stats
+	(*Attribute)(nil),              // 28: ringctl.peer.v1.Attribute
+	(*SearchResult)(nil),           // 29: ringctl.peer.v1.SearchResult
+	(*TraceResult)(nil),            // 30: ringctl.peer.v1.TraceResult
+	(*SpanSet)(nil),                // 31: ringctl.peer.v1.SpanSet
+	(*SpanResult)(nil),             // 32: ringctl.peer.v1.SpanResult
+	(*ServiceStats)(nil),           // 33: ringctl.peer.v1.ServiceStats
+	(*MetricsResult)(nil),          // 34: ringctl.peer.v1.MetricsResult
+	(*Series)(nil),                 // 35: ringctl.peer.v1.Series
+	(*Exemplar)(nil),               // 36: ringctl.peer.v1.Exemplar
+	(*TagsResult)(nil),             // 37: ringctl.peer.v1.TagsResult
+	(*ScopeTags)(nil),              // 38: ringctl.peer.v1.ScopeTags
+	(*TagValuesResult)(nil),        // 39: ringctl.peer.v1.TagValuesResult
+	(*TagValue)(nil),               // 40: ringctl.peer.v1.TagValue
+	nil,                            // 41: ringctl.peer.v1.QueryRequest.InputsEntry
+	nil,                            // 42: ringctl.peer.v1.OpenCheck.KnownOpenEntry
+	nil,                            // 43: ringctl.peer.v1.Located.BlocksEntry
+	(*MetricsResult_Function)(nil), // 44: ringctl.peer.v1.MetricsResult.Function
 }
 var file_peer_proto_depIdxs = []int32{
 	0,  // 0: ringctl.peer.v1.PushRequest.role:type_name -> ringctl.peer.v1.Role
 	2,  // 1: ringctl.peer.v1.PushRequest.placement:type_name -> ringctl.peer.v1.Placement
 	0,  // 2: ringctl.peer.v1.QueryRequest.role:type_name -> ringctl.peer.v1.Role
 	14, // 3: ringctl.peer.v1.QueryRequest.search:type_name -> ringctl.peer.v1.SearchQuery
-	16, // 4: ringctl.peer.v1.QueryRequest.metrics:type_name -> ringctl.peer.v1.MetricsQuery
-	18, // 5: ringctl.peer.v1.QueryRequest.tags:type_name -> ringctl.peer.v1.TagsQuery
-	19, // 6: ringctl.peer.v1.QueryRequest.tag_values:type_name -> ringctl.peer.v1.TagValuesQuery
+	18, // 4: ringctl.peer.v1.QueryRequest.metrics:type_name -> ringctl.peer.v1.MetricsQuery
+	20, // 5: ringctl.peer.v1.QueryRequest.tags:type_name -> ringctl.peer.v1.TagsQuery
+	21, // 6: ringctl.peer.v1.QueryRequest.tag_values:type_name -> ringctl.peer.v1.TagValuesQuery
 	11, // 7: ringctl.peer.v1.QueryRequest.split:type_name -> ringctl.peer.v1.Split
-	39, // 8: ringctl.peer.v1.QueryRequest.inputs:type_name -> ringctl.peer.v1.QueryRequest.InputsEntry
+	41, // 8: ringctl.peer.v1.QueryRequest.inputs:type_name -> ringctl.peer.v1.QueryRequest.InputsEntry
 	2,  // 9: ringctl.peer.v1.QueryRequest.placement:type_name -> ringctl.peer.v1.Placement
 	5,  // 10: ringctl.peer.v1.QueryRequest.late:type_name -> ringctl.peer.v1.LateCheck
 	6,  // 11: ringctl.peer.v1.QueryRequest.open:type_name -> ringctl.peer.v1.OpenCheck
 	9,  // 12: ringctl.peer.v1.LateCheck.held:type_name -> ringctl.peer.v1.Times
 	9,  // 13: ringctl.peer.v1.LateCheck.in_blocks:type_name -> ringctl.peer.v1.Times
 	9,  // 14: ringctl.peer.v1.OpenCheck.within:type_name -> ringctl.peer.v1.Times
-	40, // 15: ringctl.peer.v1.OpenCheck.known_open:type_name -> ringctl.peer.v1.OpenCheck.KnownOpenEntry
-	41, // 16: ringctl.peer.v1.Located.blocks:type_name -> ringctl.peer.v1.Located.BlocksEntry
-	21, // 17: ringctl.peer.v1.Split.share:type_name -> ringctl.peer.v1.TokenRanges
+	42, // 15: ringctl.peer.v1.OpenCheck.known_open:type_name -> ringctl.peer.v1.OpenCheck.KnownOpenEntry
+	43, // 16: ringctl.peer.v1.Located.blocks:type_name -> ringctl.peer.v1.Located.BlocksEntry
+	23, // 17: ringctl.peer.v1.Split.share:type_name -> ringctl.peer.v1.TokenRanges
 	4,  // 18: ringctl.peer.v1.JobRequest.request:type_name -> ringctl.peer.v1.QueryRequest
-	21, // 19: ringctl.peer.v1.SearchQuery.tokens:type_name -> ringctl.peer.v1.TokenRanges
-	22, // 20: ringctl.peer.v1.SearchQuery.ids:type_name -> ringctl.peer.v1.IDRanges
-	21, // 21: ringctl.peer.v1.SearchQuery.recent_block_tokens:type_name -> ringctl.peer.v1.TokenRanges
-	15, // 22: ringctl.peer.v1.SearchQuery.after:type_name -> ringctl.peer.v1.Position
-	21, // 23: ringctl.peer.v1.MetricsQuery.tokens:type_name -> ringctl.peer.v1.TokenRanges
-	22, // 24: ringctl.peer.v1.MetricsQuery.ids:type_name -> ringctl.peer.v1.IDRanges
-	21, // 25: ringctl.peer.v1.MetricsQuery.recent_block_tokens:type_name -> ringctl.peer.v1.TokenRanges
-	17, // 26: ringctl.peer.v1.MetricsQuery.recount:type_name -> ringctl.peer.v1.Tally
-	20, // 27: ringctl.peer.v1.TagsQuery.traces:type_name -> ringctl.peer.v1.TagTraces
-	20, // 28: ringctl.peer.v1.TagValuesQuery.traces:type_name -> ringctl.peer.v1.TagTraces
-	21, // 29: ringctl.peer.v1.TagTraces.tokens:type_name -> ringctl.peer.v1.TokenRanges
-	21, // 30: ringctl.peer.v1.TagTraces.recent_block_tokens:type_name -> ringctl.peer.v1.TokenRanges
-	22, // 31: ringctl.peer.v1.TagTraces.ids:type_name -> ringctl.peer.v1.IDRanges
-	24, // 32: ringctl.peer.v1.QueryResponse.gaps:type_name -> ringctl.peer.v1.Gap
-	12, // 33: ringctl.peer.v1.QueryResponse.split:type_name -> ringctl.peer.v1.SplitReport
-	9,  // 34: ringctl.peer.v1.QueryResponse.late:type_name -> ringctl.peer.v1.Times
-	21, // 35: ringctl.peer.v1.QueryResponse.declined:type_name -> ringctl.peer.v1.TokenRanges
-	8,  // 36: ringctl.peer.v1.QueryResponse.located:type_name -> ringctl.peer.v1.Located
-	7,  // 37: ringctl.peer.v1.QueryResponse.open_new:type_name -> ringctl.peer.v1.TraceBatch
-	28, // 38: ringctl.peer.v1.SearchResult.traces:type_name -> ringctl.peer.v1.TraceResult
-	25, // 39: ringctl.peer.v1.SearchResult.stats:type_name -> ringctl.peer.v1.Stats
-	24, // 40: ringctl.peer.v1.SearchResult.gaps:type_name -> ringctl.peer.v1.Gap
-	29, // 41: ringctl.peer.v1.TraceResult.sets:type_name -> ringctl.peer.v1.SpanSet
-	31, // 42: ringctl.peer.v1.TraceResult.services:type_name -> ringctl.peer.v1.ServiceStats
-	30, // 43: ringctl.peer.v1.SpanSet.spans:type_name -> ringctl.peer.v1.SpanResult
-	26, // 44: ringctl.peer.v1.SpanSet.attributes:type_name -> ringctl.peer.v1.Attribute
-	26, // 45: ringctl.peer.v1.SpanResult.attributes:type_name -> ringctl.peer.v1.Attribute
-	42, // 46: ringctl.peer.v1.MetricsResult.functions:type_name -> ringctl.peer.v1.MetricsResult.Function
-	25, // 47: ringctl.peer.v1.MetricsResult.stats:type_name -> ringctl.peer.v1.Stats
-	24, // 48: ringctl.peer.v1.MetricsResult.gaps:type_name -> ringctl.peer.v1.Gap
-	26, // 49: ringctl.peer.v1.Series.labels:type_name -> ringctl.peer.v1.Attribute
-	26, // 50: ringctl.peer.v1.Exemplar.labels:type_name -> ringctl.peer.v1.Attribute
-	36, // 51: ringctl.peer.v1.TagsResult.scopes:type_name -> ringctl.peer.v1.ScopeTags
-	25, // 52: ringctl.peer.v1.TagsResult.stats:type_name -> ringctl.peer.v1.Stats
-	24, // 53: ringctl.peer.v1.TagsResult.gaps:type_name -> ringctl.peer.v1.Gap
-	38, // 54: ringctl.peer.v1.TagValuesResult.values:type_name -> ringctl.peer.v1.TagValue
-	38, // 55: ringctl.peer.v1.TagValuesResult.next:type_name -> ringctl.peer.v1.TagValue
-	25, // 56: ringctl.peer.v1.TagValuesResult.stats:type_name -> ringctl.peer.v1.Stats
-	24, // 57: ringctl.peer.v1.TagValuesResult.gaps:type_name -> ringctl.peer.v1.Gap
-	10, // 58: ringctl.peer.v1.QueryRequest.InputsEntry.value:type_name -> ringctl.peer.v1.BlockList
-	33, // 59: ringctl.peer.v1.MetricsResult.Function.series:type_name -> ringctl.peer.v1.Series
-	34, // 60: ringctl.peer.v1.MetricsResult.Function.exemplars:type_name -> ringctl.peer.v1.Exemplar
-	17, // 61: ringctl.peer.v1.MetricsResult.Function.tallies:type_name -> ringctl.peer.v1.Tally
-	1,  // 62: ringctl.peer.v1.Replica.Push:input_type -> ringctl.peer.v1.PushRequest
-	4,  // 63: ringctl.peer.v1.Replica.Query:input_type -> ringctl.peer.v1.QueryRequest
-	13, // 64: ringctl.peer.v1.Querier.RunJob:input_type -> ringctl.peer.v1.JobRequest
-	3,  // 65: ringctl.peer.v1.Replica.Push:output_type -> ringctl.peer.v1.PushResponse
-	23, // 66: ringctl.peer.v1.Replica.Query:output_type -> ringctl.peer.v1.QueryResponse
-	23, // 67: ringctl.peer.v1.Querier.RunJob:output_type -> ringctl.peer.v1.QueryResponse
-	65, // [65:68] is the sub-list for method output_type
-	62, // [62:65] is the sub-list for method input_type
-	62, // [62:62] is the sub-list for extension type_name
-	62, // [62:62] is the sub-list for extension extendee
-	0,  // [0:62] is the sub-list for field type_name
+	23, // 19: ringctl.peer.v1.SearchQuery.tokens:type_name -> ringctl.peer.v1.TokenRanges
+	24, // 20: ringctl.peer.v1.SearchQuery.ids:type_name -> ringctl.peer.v1.IDRanges
+	23, // 21: ringctl.peer.v1.SearchQuery.recent_block_tokens:type_name -> ringctl.peer.v1.TokenRanges
+	17, // 22: ringctl.peer.v1.SearchQuery.after:type_name -> ringctl.peer.v1.Position
+	15, // 23: ringctl.peer.v1.SearchQuery.selection:type_name -> ringctl.peer.v1.Selection
+	23, // 24: ringctl.peer.v1.MetricsQuery.tokens:type_name -> ringctl.peer.v1.TokenRanges
+	24, // 25: ringctl.peer.v1.MetricsQuery.ids:type_name -> ringctl.peer.v1.IDRanges
+	23, // 26: ringctl.peer.v1.MetricsQuery.recent_block_tokens:type_name -> ringctl.peer.v1.TokenRanges
+	19, // 27: ringctl.peer.v1.MetricsQuery.recount:type_name -> ringctl.peer.v1.Tally
+	22, // 28: ringctl.peer.v1.TagsQuery.traces:type_name -> ringctl.peer.v1.TagTraces
+	22, // 29: ringctl.peer.v1.TagValuesQuery.traces:type_name -> ringctl.peer.v1.TagTraces
+	23, // 30: ringctl.peer.v1.TagTraces.tokens:type_name -> ringctl.peer.v1.TokenRanges
+	23, // 31: ringctl.peer.v1.TagTraces.recent_block_tokens:type_name -> ringctl.peer.v1.TokenRanges
+	24, // 32: ringctl.peer.v1.TagTraces.ids:type_name -> ringctl.peer.v1.IDRanges
+	26, // 33: ringctl.peer.v1.QueryResponse.gaps:type_name -> ringctl.peer.v1.Gap
+	12, // 34: ringctl.peer.v1.QueryResponse.split:type_name -> ringctl.peer.v1.SplitReport
+	9,  // 35: ringctl.peer.v1.QueryResponse.late:type_name -> ringctl.peer.v1.Times
+	23, // 36: ringctl.peer.v1.QueryResponse.declined:type_name -> ringctl.peer.v1.TokenRanges
+	8,  // 37: ringctl.peer.v1.QueryResponse.located:type_name -> ringctl.peer.v1.Located
+	7,  // 38: ringctl.peer.v1.QueryResponse.open_new:type_name -> ringctl.peer.v1.TraceBatch
+	30, // 39: ringctl.peer.v1.SearchResult.traces:type_name -> ringctl.peer.v1.TraceResult
+	27, // 40: ringctl.peer.v1.SearchResult.stats:type_name -> ringctl.peer.v1.Stats
+	26, // 41: ringctl.peer.v1.SearchResult.gaps:type_name -> ringctl.peer.v1.Gap
+	31, // 42: ringctl.peer.v1.TraceResult.sets:type_name -> ringctl.peer.v1.SpanSet
+	33, // 43: ringctl.peer.v1.TraceResult.services:type_name -> ringctl.peer.v1.ServiceStats
+	16, // 44: ringctl.peer.v1.TraceResult.part:type_name -> ringctl.peer.v1.TracePart
+	32, // 45: ringctl.peer.v1.SpanSet.spans:type_name -> ringctl.peer.v1.SpanResult
+	28, // 46: ringctl.peer.v1.SpanSet.attributes:type_name -> ringctl.peer.v1.Attribute
+	28, // 47: ringctl.peer.v1.SpanResult.attributes:type_name -> ringctl.peer.v1.Attribute
+	44, // 48: ringctl.peer.v1.MetricsResult.functions:type_name -> ringctl.peer.v1.MetricsResult.Function
+	27, // 49: ringctl.peer.v1.MetricsResult.stats:type_name -> ringctl.peer.v1.Stats
+	26, // 50: ringctl.peer.v1.MetricsResult.gaps:type_name -> ringctl.peer.v1.Gap
+	28, // 51: ringctl.peer.v1.Series.labels:type_name -> ringctl.peer.v1.Attribute
+	28, // 52: ringctl.peer.v1.Exemplar.labels:type_name -> ringctl.peer.v1.Attribute
+	38, // 53: ringctl.peer.v1.TagsResult.scopes:type_name -> ringctl.peer.v1.ScopeTags
+	27, // 54: ringctl.peer.v1.TagsResult.stats:type_name -> ringctl.peer.v1.Stats
+	26, // 55: ringctl.peer.v1.TagsResult.gaps:type_name -> ringctl.peer.v1.Gap
+	40, // 56: ringctl.peer.v1.TagValuesResult.values:type_name -> ringctl.peer.v1.TagValue
+	40, // 57: ringctl.peer.v1.TagValuesResult.next:type_name -> ringctl.peer.v1.TagValue
+	27, // 58: ringctl.peer.v1.TagValuesResult.stats:type_name -> ringctl.peer.v1.Stats
+	26, // 59: ringctl.peer.v1.TagValuesResult.gaps:type_name -> ringctl.peer.v1.Gap
+	10, // 60: ringctl.peer.v1.QueryRequest.InputsEntry.value:type_name -> ringctl.peer.v1.BlockList
+	35, // 61: ringctl.peer.v1.MetricsResult.Function.series:type_name -> ringctl.peer.v1.Series
+	36, // 62: ringctl.peer.v1.MetricsResult.Function.exemplars:type_name -> ringctl.peer.v1.Exemplar
+	19, // 63: ringctl.peer.v1.MetricsResult.Function.tallies:type_name -> ringctl.peer.v1.Tally
+	1,  // 64: ringctl.peer.v1.Replica.Push:input_type -> ringctl.peer.v1.PushRequest
+	4,  // 65: ringctl.peer.v1.Replica.Query:input_type -> ringctl.peer.v1.QueryRequest
+	13, // 66: ringctl.peer.v1.Querier.RunJob:input_type -> ringctl.peer.v1.JobRequest
+	3,  // 67: ringctl.peer.v1.Replica.Push:output_type -> ringctl.peer.v1.PushResponse
+	25, // 68: ringctl.peer.v1.Replica.Query:output_type -> ringctl.peer.v1.QueryResponse
+	25, // 69: ringctl.peer.v1.Querier.RunJob:output_type -> ringctl.peer.v1.QueryResponse
+	67, // [67:70] is the sub-list for method output_type
+	64, // [64:67] is the sub-list for method input_type
+	64, // [64:64] is the sub-list for extension type_name
+	64, // [64:64] is the sub-list for extension extendee
+	0,  // [0:64] is the sub-list for field type_name
 }
 
 func init() { file_peer_proto_init() }
@@ -3914,7 +4113,7 @@ func file_peer_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_peer_proto_rawDesc), len(file_peer_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   42,
+			NumMessages:   44,
 			NumExtensions: 0,
 			NumServices:   2,
 		},

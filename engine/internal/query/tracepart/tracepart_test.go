@@ -19,6 +19,7 @@ import (
 	tracenoop "go.opentelemetry.io/otel/trace/noop"
 	"go.uber.org/zap"
 
+	"github.com/ringctl/ringctl/engine/internal/storage/recent"
 	"github.com/ringctl/ringctl/engine/internal/support/budget"
 	"github.com/ringctl/ringctl/internal/spans/trace"
 )
@@ -51,15 +52,13 @@ func randomTree(r *rand.Rand) (otlp []byte, parents []int) {
 	return b.Append(nil), parents
 }
 
-func inShares(otlp []byte, n uint32) Spans {
-	return func(visit func([]byte) error) error {
-		for i := range n {
-			if err := visit(must(trace.Share{Index: i, Of: n}.Select(otlp))); err != nil {
-				return err
-			}
+func inPieces(otlp []byte, n uint32) (pieces Pieces) {
+	for i := range n {
+		for _, segment := range must(recent.NewSource("piece", must(trace.Share{Index: i, Of: n}.Select(otlp)))).Segments() {
+			pieces = append(pieces, Piece{Segment: segment})
 		}
-		return nil
 	}
+	return pieces
 }
 
 func eachSpan(traces ptrace.Traces, visit func(ptrace.Span)) {
@@ -117,7 +116,7 @@ func TestPrunerAgreesWithTheCollector(t *testing.T) {
 		minSpans := 2 + r.Intn(5)
 		depth := r.Intn(4) - 1
 		pruner := must(NewPruner(patterns, minSpans, depth))
-		got, dropped, err := pruner.Apply(t.Context(), inShares(otlp, uint32(1+r.Intn(3))))
+		got, dropped, err := pruner.Apply(t.Context(), inPieces(otlp, uint32(1+r.Intn(3))))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -151,7 +150,7 @@ func TestFilterKeepsTheRelativesOfMatches(t *testing.T) {
 			}
 		}
 		filter := must(NewFilter(fmt.Sprintf(`{ span:id = "%016x" }`, match), above, below))
-		kept, dropped, err := filter.Apply(t.Context(), inShares(otlp, uint32(1+r.Intn(3))))
+		kept, dropped, err := filter.Apply(t.Context(), inPieces(otlp, uint32(1+r.Intn(3))))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -170,7 +169,7 @@ func TestLeavesTakeNoMemory(t *testing.T) {
 	for i := range leaves {
 		b.AddSpan(newSpan(2+i, 1, strings.Repeat("SELECT ", 20), 5))
 	}
-	all := InMemory(b.Append(nil))
+	all := inPieces(b.Append(nil), 20)
 	ctx := budget.NewContext(t.Context(), budget.New(0, "").Query(64<<10, "the test"))
 	if _, dropped, err := must(NewPruner(nil, 5, 1)).Apply(ctx, all); err != nil || dropped != leaves-1 {
 		t.Errorf("pruning dropped %d spans with the error %v, want %d", dropped, err, leaves-1)

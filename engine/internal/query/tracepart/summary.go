@@ -53,7 +53,7 @@ func (d *durations) merge(o *durations) {
 // summary replaces a group of spans.
 type summary struct {
 	durations
-	isWritten bool
+	hasSpan bool // that shows it in the result
 }
 
 // describe turns the slowest span of the group into the summary.

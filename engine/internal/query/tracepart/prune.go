@@ -48,10 +48,12 @@ func (p *Pruner) Apply(ctx context.Context, all Spans) (_ []byte, dropped int, e
 	memory := budget.FromContext(ctx).Part()
 	defer memory.Release()
 	r := &pruning{Pruner: p, memory: memory, parents: map[uint64]*parentSpan{}, leaves: map[leafKey]*bundle{}}
-	if err := all.walk(ctx, nil, r.findParent); err != nil {
+	r.unwritten = map[[2]uint64]*bundle{}
+	if err := all.walk(&walker{ctx: ctx, choose: r.findParent}); err != nil {
 		return nil, 0, err
 	}
-	if err := all.walk(ctx, nil, r.count); err != nil {
+	needsAttrs := len(p.groupBy) > 0
+	if err := all.walk(&walker{ctx: ctx, choose: r.count, needsAttrs: needsAttrs}); err != nil {
 		return nil, 0, err
 	}
 	level := r.groupLeaves()
@@ -59,7 +61,8 @@ func (p *Pruner) Apply(ctx context.Context, all Spans) (_ []byte, dropped int, e
 		level = r.groupParents(level)
 	}
 	out := &output{memory: memory}
-	if err := all.walk(ctx, out, func(raw []byte) error { return r.write(raw, out) }); err != nil {
+	write := func(raw []byte) error { return r.write(raw, out) }
+	if err := all.walk(&walker{ctx: ctx, choose: r.keeps, needsAttrs: needsAttrs, out: out, write: write}); err != nil {
 		return nil, 0, err
 	}
 	return out.b.Append(nil), r.dropped, nil
@@ -72,8 +75,9 @@ type pruning struct {
 	parents map[uint64]*parentSpan // by the IDs that some span names as its parent
 	leaves  map[leafKey]*bundle
 	dropped int
+	// unwritten has the bundles of the spans that become summaries, by their ID and start, from keeps until write.
+	unwritten map[[2]uint64]*bundle
 
-	span trace.Span // the current one
 	text []byte
 }
 
@@ -98,52 +102,44 @@ type leafKey struct{ parent, shape uint64 }
 const sizeBundle = 256
 
 // findParent is the first pass, which tells the leaves from the other spans.
-func (r *pruning) findParent(raw []byte) error {
-	var s trace.Summary
-	if err := trace.ReadSummary(raw, &s); err != nil {
-		return err
-	}
-	var mark [1]trace.Value
-	if trace.FindSpanAttrs(raw, []string{keyIsSummary}, mark[:]) > 0 && mark[0].Kind == trace.KindBool && mark[0].Bool() {
-		return ErrPruned
+func (r *pruning) findParent(s *trace.Span) (bool, error) {
+	for i := range s.Attrs {
+		if a := &s.Attrs[i]; string(a.Key) == keyIsSummary && a.Value.Kind == trace.KindBool && a.Value.Bool() {
+			return false, ErrPruned
+		}
 	}
 	if s.ParentID.IsZero() || r.parents[number(s.ParentID)] != nil {
-		return nil
+		return false, nil
 	}
 	r.parents[number(s.ParentID)] = new(parentSpan)
-	return r.memory.Take(sizeBundle)
+	return false, r.memory.Take(sizeBundle)
 }
 
 // count is the second pass, which adds each span to its bundle.
-func (r *pruning) count(raw []byte) error {
-	s := &r.span
-	if err := trace.DecodeSpan(raw, s); err != nil {
-		return err
-	}
+func (r *pruning) count(s *trace.Span) (bool, error) {
 	parent := number(s.ParentID)
 	if above := r.parents[parent]; above != nil {
 		above.kept++
 	}
 	if own := r.parents[number(s.SpanID)]; own != nil {
 		own.parent = parent
-		own.shape = r.shape(nil)
+		own.shape = r.shape(s, nil)
 		own.name = xxhash.Sum64(s.Name)
 		own.add(s)
-		return nil
+		return false, nil
 	}
-	key := leafKey{parent, r.shape(r.groupBy)}
+	key := leafKey{parent, r.shape(s, r.groupBy)}
 	if b := r.leaves[key]; b != nil {
 		b.add(s)
-		return nil
+		return false, nil
 	}
 	r.leaves[key] = &bundle{parent: parent, shape: key.shape}
 	r.leaves[key].add(s)
-	return r.memory.Take(sizeBundle)
+	return false, r.memory.Take(sizeBundle)
 }
 
-// shape returns a hash of the current span, with the attributes whose keys match a pattern.
-func (r *pruning) shape(patterns []glob.Glob) uint64 {
-	s := &r.span
+// shape returns a hash of a span, with the attributes whose keys match a pattern.
+func (r *pruning) shape(s *trace.Span, patterns []glob.Glob) uint64 {
 	b := binary.AppendUvarint(r.text[:0], uint64(s.Kind))
 	b = binary.AppendUvarint(b, uint64(s.StatusCode))
 	for _, text := range [...][]byte{s.Name, s.TraceState} {
@@ -219,30 +215,41 @@ func (r *pruning) replace(groups [][]*bundle, least int) map[*parentSpan]bool {
 	return above
 }
 
-// write is the last pass. The slowest span of each group becomes its summary, and keeps its ID.
-func (r *pruning) write(raw []byte, out *output) error {
-	s := &r.span
-	if err := trace.DecodeSpan(raw, s); err != nil {
-		return err
-	}
+// keeps is the last pass. The slowest span of each group becomes its summary, and keeps its ID.
+func (r *pruning) keeps(s *trace.Span) (bool, error) {
 	var b *bundle
 	if own := r.parents[number(s.SpanID)]; own != nil {
 		b = &own.bundle
 	} else {
-		b = r.leaves[leafKey{number(s.ParentID), r.shape(r.groupBy)}]
+		b = r.leaves[leafKey{number(s.ParentID), r.shape(s, r.groupBy)}]
 	}
 	if b == nil || b.summary == nil {
+		return true, nil
+	}
+	if b.summary.hasSpan || timed(s) != b.summary.slowest {
+		return false, nil
+	}
+	b.summary.hasSpan = true
+	r.unwritten[[2]uint64{number(s.SpanID), s.Start}] = b
+	return true, nil
+}
+
+// write adds a span that is kept to the result.
+func (r *pruning) write(raw []byte, out *output) error {
+	s := new(trace.Span)
+	if err := trace.DecodeSpan(raw, s); err != nil {
+		return err
+	}
+	key := [2]uint64{number(s.SpanID), s.Start}
+	b := r.unwritten[key]
+	if b == nil {
 		return out.add(raw)
 	}
-	sum := b.summary
-	if sum.isWritten || timed(s) != sum.slowest {
-		return nil
-	}
-	sum.isWritten = true
+	delete(r.unwritten, key)
 	if p := r.parents[b.parent]; p != nil && p.summary != nil {
 		binary.BigEndian.PutUint64(s.ParentID[:], p.summary.slowest.id)
 	}
-	sum.describe(s)
+	b.summary.describe(s)
 	r.text = trace.AppendSpan(r.text[:0], s)
 	return out.add(r.text)
 }
