@@ -13,6 +13,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/ringctl/ringctl/bench/gen"
@@ -73,7 +74,7 @@ func measureInterfaces(ctx context.Context, c config, out, progress io.Writer) e
 		return fmt.Errorf("-interfaces: %w", err)
 	}
 	var names []string
-	head, cells, traffic := "| ms |", map[string]string{}, map[string]int64{}
+	head, cells, costs := "| ms |", map[string]string{}, map[string]operationCost{}
 	for _, spans := range []int64{c.spans / smallDivisor, c.spans} {
 		for _, roundTrip := range c.interfaces.roundTrips {
 			head += fmt.Sprintf(" %d spans, %d ms |", spans, roundTrip.Milliseconds())
@@ -88,13 +89,13 @@ func measureInterfaces(ctx context.Context, c config, out, progress io.Writer) e
 					names = append(names, o.name)
 				}
 				for _, roundTrip := range c.interfaces.roundTrips {
-					took, bytes, err := s.time(ctx, o, roundTrip)
+					took, cost, err := s.time(ctx, o, roundTrip)
 					if err != nil {
 						return fmt.Errorf("%s with %d spans: %w", o.name, spans, err)
 					}
 					fmt.Fprintf(progress, "%s, %d spans, %s: %s\n", o.name, spans, roundTrip, ms(took))
 					cells[o.name] += fmt.Sprintf(" %d |", took.Milliseconds())
-					traffic[o.name] = bytes
+					costs[o.name] = cost
 				}
 			}
 			return nil
@@ -103,39 +104,59 @@ func measureInterfaces(ctx context.Context, c config, out, progress io.Writer) e
 			return err
 		}
 	}
-	fmt.Fprintf(out, "%s kB, last column |\n%s|\n", head, strings.Repeat("|---", strings.Count(head, "|")))
+	fmt.Fprintf(out, "%s CPU ms, last column | kB, last column |\n%s|\n", head,
+		strings.Repeat("|---", strings.Count(head, "|")+1))
 	for _, name := range names {
-		fmt.Fprintf(out, "| %s |%s %d |\n", name, cells[name], (traffic[name]+999)/1000)
+		fmt.Fprintf(out, "| %s |%s %d | %d |\n", name, cells[name], costs[name].cpu.Milliseconds(),
+			(costs[name].bytes+999)/1000)
 	}
 	return nil
 }
 
-// time returns the median duration of an operation, and the bytes that its last run has moved over the link. Each run
-// opens its own connections.
-func (s *site) time(ctx context.Context, o operation, roundTrip time.Duration) (_ time.Duration, bytes int64, _ error) {
+// operationCost describes the last run of an operation.
+type operationCost struct {
+	cpu   time.Duration // of tempod and of the programs that have ended
+	bytes int64         // over the link
+}
+
+func (s *site) cpu() (time.Duration, error) {
+	var ended syscall.Rusage
+	server, err := s.near.cpu()
+	err = errors.Join(err, syscall.Getrusage(syscall.RUSAGE_CHILDREN, &ended))
+	return server + time.Duration(ended.Utime.Nano()+ended.Stime.Nano()), err
+}
+
+// time returns the median duration of an operation, and its cost. Each run opens its own connections.
+func (s *site) time(
+	ctx context.Context, o operation, roundTrip time.Duration,
+) (_ time.Duration, cost operationCost, _ error) {
 	times := make([]time.Duration, s.runs)
 	for i := range times {
 		s.roundTrip.Store(0)
 		if o.before != nil {
 			if err := o.before(ctx); err != nil {
-				return 0, 0, err
+				return 0, cost, err
 			}
 		}
 		s.far.client.CloseIdleConnections()
 		s.roundTrip.Store(int64(roundTrip))
 		s.bytes.Store(0)
+		cpuBefore, ofBefore := s.cpu()
 		began := time.Now()
 		err := o.run(ctx)
-		times[i], bytes = time.Since(began), s.bytes.Load()
+		times[i] = time.Since(began)
+		cpuAfter, ofAfter := s.cpu()
+		cost = operationCost{cpu: cpuAfter - cpuBefore, bytes: s.bytes.Load()}
+		err = errors.Join(err, ofBefore, ofAfter)
 		if err == nil && o.after != nil {
 			err = o.after(ctx)
 		}
 		if err != nil {
-			return 0, 0, err
+			return 0, cost, err
 		}
 	}
 	slices.Sort(times)
-	return times[len(times)/2], bytes, nil
+	return times[len(times)/2], cost, nil
 }
 
 // withSite runs f on a new tempod that has stored a number of spans, and merges no blocks.

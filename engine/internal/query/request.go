@@ -25,6 +25,8 @@ type Request struct {
 	Metrics   *metrics.Request
 	Tags      *tags.Request
 	TagValues *tags.ValuesRequest
+	// MoreTraces makes a lookup also return the spans of further traces. The IDs ascend, and come after TraceID.
+	MoreTraces []trace.ID
 	// ExcludedBlocks lists the blocks whose spans replicas leave out of their recent data, because the blocks are read too.
 	ExcludedBlocks []string
 	// RecentBlocks lists the blocks whose spans replicas may still hold as well. One replica reads both together, so that
@@ -81,6 +83,9 @@ type Request struct {
 
 // OtherView is the text of a gap with the code [gap.OtherView].
 const OtherView = "the querier and the replica do not know the same ring yet"
+
+// TraceIDs returns the ascending traces of a lookup.
+func (q *Request) TraceIDs() []trace.ID { return append([]trace.ID{*q.TraceID}, q.MoreTraces...) }
 
 // TimeRange returns the time of the spans that the request needs, in Unix nanoseconds. An end of 0 is open.
 func (q *Request) TimeRange() (start, end int64) {

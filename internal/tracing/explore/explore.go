@@ -23,7 +23,7 @@ import (
 
 // API is the query API of one tenant. It must be safe for concurrent use.
 type API interface {
-	// Query gets the JSON at an escaped path. missing is the text of a Warning header.
+	// Query gets the body at an escaped path, which is usually JSON. missing is the text of a Warning header.
 	Query(ctx context.Context, path string, params url.Values) (body []byte, missing string, err error)
 	// ReadOTLP reads a trace as protobuf, which costs both sides less than JSON.
 	ReadOTLP(ctx context.Context, id trace.ID, params url.Values) (otlp []byte, missing string, err error)
@@ -61,6 +61,9 @@ type session struct {
 	mu        sync.Mutex
 	missing   []string
 	inspected float64 // the spans that the server has scanned
+
+	many      ManyReader
+	preloaded sync.Map // the OTLP of some traces, by their ID
 
 	mixed        atomic.Pointer[Mix]
 	largestLimit atomic.Int64 // of searches; 0 until the server has refused one

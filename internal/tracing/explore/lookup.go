@@ -14,15 +14,48 @@ import (
 	"github.com/ringctl/ringctl/internal/tracing/tracetree"
 )
 
+// lookupRange returns the parameters of a lookup of traces that have spans in the range.
+func (s *session) lookupRange() url.Values {
+	const margin = 30 * time.Minute // spares the server the blocks of other times
+	return url.Values{"start": {fmt.Sprint(max(s.start.Add(-margin).Unix(), 1))}, "end": {seconds(s.end.Add(margin))}}
+}
+
+// Preload reads some traces together, for the next call of [session.trace] with each of them.
+func (s *session) Preload(ctx context.Context, texts []string) {
+	var ids []trace.ID
+	for _, text := range texts {
+		if id, err := trace.ParseID(text); err == nil {
+			ids = append(ids, id)
+		}
+	}
+	slices.SortFunc(ids, trace.ID.Compare) // as in blocks, so that each request needs other pages
+	batches := slices.Collect(slices.Chunk(ids, TracesPerRequest))
+	_ = inParallel(ctx, batches, func(ctx context.Context, ids []trace.ID) error { // no call fails
+		for i, otlp := range s.many.Read(ctx, s.api, ids, s.lookupRange()) {
+			if len(otlp) > 0 {
+				s.preloaded.Store(ids[i], otlp)
+			}
+		}
+		return nil
+	})
+}
+
+func (s *session) readOTLP(ctx context.Context, id trace.ID) (otlp []byte, missing string, _ error) {
+	if found, ok := s.preloaded.LoadAndDelete(id); ok {
+		return found.([]byte), "", nil
+	}
+	params := s.lookupRange()
+	params.Set("span_pruning", "false")
+	return s.api.ReadOTLP(ctx, id, params)
+}
+
 // trace reads a trace that has spans in the range. One that is not found is partial.
 func (s *session) trace(ctx context.Context, text string) (*tracetree.Trace, error) {
-	const margin = 30 * time.Minute // spares the server the blocks of other times
 	id, err := trace.ParseID(text)
 	if err != nil {
 		return nil, err
 	}
-	otlp, missing, err := s.api.ReadOTLP(ctx, id, url.Values{"span_pruning": {"false"},
-		"start": {fmt.Sprint(max(s.start.Add(-margin).Unix(), 1))}, "end": {seconds(s.end.Add(margin))}})
+	otlp, missing, err := s.readOTLP(ctx, id)
 	if err != nil {
 		return nil, err
 	}
@@ -47,13 +80,17 @@ const (
 // keeps the server's text, which says that the root is missing.
 func NameRootless(ctx context.Context, api API, r Range, traces []Summary) {
 	var rootless []*Summary
+	var ids []string
 	for i := range traces {
 		if t := &traces[i]; t.Rootless && t.Spans <= largestNamed && len(rootless) < mostNamed {
 			rootless = append(rootless, t)
+			ids = append(ids, t.ID)
 		}
 	}
+	s := newSession(api, r)
+	s.Preload(ctx, ids)
 	_ = inParallel(ctx, rootless, func(ctx context.Context, t *Summary) error { // no call fails
-		if tree, err := newSession(api, r).trace(ctx, t.ID); err == nil && len(tree.Spans) > 0 {
+		if tree, err := s.trace(ctx, t.ID); err == nil && len(tree.Spans) > 0 {
 			t.Service = tree.Spans[0].Service
 			t.Name = tree.Spans[0].Name
 		}

@@ -13,6 +13,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/ringctl/ringctl/internal/spans/trace"
+	"github.com/ringctl/ringctl/internal/tracing/explore"
 )
 
 const (
@@ -67,6 +68,7 @@ type Exporter struct {
 
 	seen    map[trace.ID]bool
 	largest int // bytes of a trace
+	many    explore.ManyReader
 }
 
 // Cover exports the traces of all slices, like [Exporter.Query]. It calls begin before each slice.
@@ -165,6 +167,43 @@ func (e *Exporter) IDs(ctx context.Context, ids []trace.ID) error {
 		e.seen[id] = true
 		return repeated
 	})
+	var reading sync.WaitGroup
+	defer reading.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	batches := make(chan [][]byte) // the server reads the next batch while this one is written
+	reading.Go(func() { e.readBatches(ctx, ids, batches) })
+	for rest := ids; len(rest) > 0; {
+		select {
+		case batch := <-batches:
+			if err := e.writeBatch(ctx, rest[:len(batch)], batch); err != nil {
+				return err
+			}
+			rest = rest[len(batch):]
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+	return nil
+}
+
+// readBatches sends the results of [explore.ManyReader.Read] for all traces. It asks for at most twice as many as the
+// server has last returned, because the server wastes work on those that do not fit.
+func (e *Exporter) readBatches(ctx context.Context, ids []trace.ID, batches chan<- [][]byte) {
+	for n := len(ids); len(ids) > 0; {
+		batch := e.many.Read(ctx, e.Client, ids[:min(n, len(ids))], nil)
+		select {
+		case batches <- batch:
+		case <-ctx.Done():
+			return
+		}
+		ids = ids[len(batch):]
+		n = 2 * len(batch)
+	}
+}
+
+// writeBatch writes some traces, and looks up those whose OTLP is empty.
+func (e *Exporter) writeBatch(ctx context.Context, ids []trace.ID, otlp [][]byte) error {
 	var running sync.WaitGroup
 	defer running.Wait()
 	ctx, cancel := context.WithCancel(ctx)
@@ -175,6 +214,11 @@ func (e *Exporter) IDs(ctx context.Context, ids []trace.ID) error {
 		for next := i + len(ahead); next < min(len(ids), i+e.window()); next++ {
 			done := make(chan error, 1)
 			ahead = append(ahead, done)
+			if len(otlp[next]) > 0 {
+				found[next].OTLP = otlp[next]
+				close(done)
+				continue
+			}
 			running.Go(func() {
 				done <- retry(ctx, nil, func() (err error) {
 					found[next], err = e.Client.Lookup(ctx, ids[next])

@@ -35,6 +35,7 @@ const exampleTrace = "5b8efff798038103d269b633813fc60c"
 var parameters = map[string]parameter{
 	"X-Scope-OrgID":  {"string", "", "The tenant, with multitenancy_enabled. Queries accept several, separated by |."},
 	"If-Match":       {"string", "", "The ETag of the overrides to replace, or 0 if there are none."},
+	"ids":            {"string", exampleTrace, "Up to 1,000 trace IDs, separated by commas."},
 	"traceID":        {"string", exampleTrace, "A trace ID of up to 32 hexadecimal digits."},
 	"instance":       {"string", "tempod-0", "The ID of an ingester or live-store."},
 	"trace":          {"string", exampleTrace, "A trace ID of up to 32 hexadecimal digits."},
@@ -110,6 +111,9 @@ func queryOperations() []operation {
 			params: lookup, returns: batches, shows: "buy"},
 		{route: "GET /api/v2/traces/{traceID}", summary: "Get a trace with a status; an unknown one is empty",
 			params: lookup + " part" + part, returns: &tempopb.TraceByIDResponse{}, shows: "buy"},
+		{route: "GET /api/v2/traces", summary: "Get many traces as protobuf: a field 1 of type TracesData for each of the " +
+			"first IDs, which is empty if only the lookup of that trace can say what it lacks",
+			params: lookup + " ids", returns: "application/protobuf", shows: "buy"},
 		{route: "POST /api/v2/traces/diff", summary: "Compare two traces; start, end and format are optional", params: "X-Scope-OrgID",
 			body: object{"base": side, "compare": side, "format": "trace-summary-v0-native"}, returns: anyObject, shows: "buy"},
 		{route: "GET /api/search", summary: "Search traces",

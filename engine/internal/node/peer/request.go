@@ -54,7 +54,7 @@ func encodeRequest(q *query.Request, role Role) *peerpb.QueryRequest {
 	}
 	switch {
 	case q.TraceID != nil:
-		r.Query = &peerpb.QueryRequest_TraceId{TraceId: q.TraceID[:]}
+		r.Query = &peerpb.QueryRequest_TraceId{TraceId: joinIDs(q.TraceIDs())}
 	case q.Search != nil:
 		s := q.Search
 		r.Query = &peerpb.QueryRequest_Search{Search: &peerpb.SearchQuery{
@@ -124,11 +124,14 @@ func decodeRequest(r *peerpb.QueryRequest) (*query.Request, error) {
 	}
 	switch x := r.GetQuery().(type) {
 	case *peerpb.QueryRequest_TraceId:
-		if len(x.TraceId) != len(trace.ID{}) {
+		ids, err := cutIDs(x.TraceId)
+		if err != nil || len(ids) == 0 {
 			return nil, status.Errorf(codes.InvalidArgument, "trace id of %d bytes", len(x.TraceId))
 		}
-		id := trace.ID(x.TraceId)
-		q.TraceID = &id
+		q.TraceID = &ids[0]
+		if len(ids) > 1 {
+			q.MoreTraces = ids[1:]
+		}
 	case *peerpb.QueryRequest_Search:
 		q.Search, err = decodeSearch(x.Search, q.Tenant)
 	case *peerpb.QueryRequest_Metrics:

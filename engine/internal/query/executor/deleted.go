@@ -45,11 +45,19 @@ func (q *Query) withoutDeleted(ctx context.Context) (sources []columnar.Source, 
 	if err != nil {
 		return nil, nil, err
 	}
-	if id := q.req.TraceID; id != nil { // a lookup reads no other trace, so it skips the whole source
-		return slices.DeleteFunc(slices.Clone(q.sources), func(s columnar.Source) bool {
-			_, found := slices.BinarySearchFunc(deleted(s.Name()), *id, trace.ID.Compare)
-			return found
-		}), nil, nil
+	if q.req.TraceID != nil { // a lookup reads no other trace, so it skips the whole source
+		ids := q.req.TraceIDs()
+		sources = slices.DeleteFunc(slices.Clone(q.sources), func(s columnar.Source) bool {
+			hidden := deleted(s.Name())
+			return slices.ContainsFunc(ids, func(id trace.ID) bool {
+				_, found := slices.BinarySearchFunc(hidden, id, trace.ID.Compare)
+				return found
+			})
+		})
+		if len(ids) > 1 && len(sources) < len(q.sources) {
+			gaps = append(gaps, gap.New(gap.Limit, "the traces that are stored beside a deleted one"))
+		}
+		return sources, gaps, nil
 	}
 	sources, gaps = hide(q.sources, func(s columnar.Source) (columnar.Hidden, error) {
 		return hiddenRows(ctx, s, deleted(s.Name()))

@@ -35,7 +35,7 @@ func evaluate(
 	switch {
 	case req.TraceID != nil:
 		var gaps []gap.Gap
-		r.Trace, gaps, err = search.LookUpTo(ctx, sources, *req.TraceID, req.TraceShare, req.MaxTraceBytes)
+		r.Trace, gaps, err = search.LookUpTo(ctx, sources, req.TraceIDs(), req.TraceShare, req.MaxTraceBytes)
 		r.AddGaps(gaps...)
 	case req.Search != nil:
 		r.Search, err = runSearch(ctx, *req.Search, sources, o)

@@ -117,7 +117,7 @@ func (q *Query) hold(ctx context.Context, source columnar.Source) error {
 
 func (q *Query) openBlock(ctx context.Context, id string) (_ columnar.Source, err error) {
 	defer panics.Recover(&err)
-	if q.req.TraceID != nil {
+	if q.req.TraceID != nil && len(q.req.MoreTraces) == 0 {
 		return q.blocks.OpenTrace(ctx, q.req.Tenant, id, *q.req.TraceID)
 	}
 	if !q.fields {

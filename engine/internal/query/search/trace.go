@@ -17,7 +17,7 @@ import (
 // LookUp returns all spans of a trace as OTLP TracesData, each once. The bytes are empty if there are none. Sources
 // that fail are reported as gaps.
 func LookUp(ctx context.Context, sources []columnar.Source, id trace.ID) (otlp []byte, gaps []gap.Gap, err error) {
-	return LookUpTo(ctx, sources, id, trace.Share{}, 0)
+	return LookUpTo(ctx, sources, []trace.ID{id}, trace.Share{}, 0)
 }
 
 // TraceLimitGap returns the gap of a trace that exceeds a limit of bytes.
@@ -29,11 +29,12 @@ func TraceLimitGap(limit int) gap.Gap {
 const traceAdvice = "raise that limit to read this whole trace; /api/v2/traces returns a part"
 
 // LookUpTo is [LookUp] for a share of the spans, and a caller that shows at most limit bytes; 0 means all. Of a larger
-// share it returns about twice as many bytes, with the earliest spans among them, and a [TraceLimitGap].
+// share it returns about twice as many bytes, with the earliest spans among them, and a [TraceLimitGap]. Several
+// ascending traces count as one, except that only the gap is returned if they exceed the limit.
 func LookUpTo(
-	ctx context.Context, sources []columnar.Source, id trace.ID, share trace.Share, limit int,
+	ctx context.Context, sources []columnar.Source, ids []trace.ID, share trace.Share, limit int,
 ) (otlp []byte, gaps []gap.Gap, err error) {
-	parts := locate(ctx, sources, id)
+	parts := locate(ctx, sources, ids)
 	if share.Of > 0 {
 		parts.keepShare(ctx, share)
 	}
@@ -43,6 +44,9 @@ func LookUpTo(
 		// The root of a long trace ends last, so it may lie in any part. Looking for it in advance would add a round
 		// trip to the lookup of every trace.
 		gaps = append(gaps, TraceLimitGap(limit))
+		if len(ids) > 1 {
+			return nil, gaps, nil
+		}
 		parts.keepEarliest(ctx, f.visited)
 		err = f.add(ctx, parts, limit)
 	}
@@ -68,18 +72,26 @@ type tracePart struct {
 
 type traceParts []tracePart
 
-func locate(ctx context.Context, sources []columnar.Source, id trace.ID) (parts traceParts) {
-	needs := readplan.Needs{Traces: true, IDs: []trace.ID{id}}
+func locate(ctx context.Context, sources []columnar.Source, ids []trace.ID) (parts traceParts) {
+	needs := readplan.Needs{Traces: true, IDs: ids}
 	ctx, end := readplan.Begin(ctx, readplan.All, needs, readplan.EverySegment(sources...))
 	defer end()
 	for _, source := range sources {
 		for _, segment := range source.Segments() {
-			if rows, err := segment.Find(ctx, id, nil); err != nil || len(rows) > 0 {
+			if rows, err := findRows(ctx, segment, ids); err != nil || len(rows) > 0 {
 				parts = append(parts, tracePart{source: source.Name(), segment: segment, rows: rows, err: err})
 			}
 		}
 	}
 	return parts
+}
+
+func findRows(ctx context.Context, segment columnar.Segment, ids []trace.ID) ([]uint32, error) {
+	if len(ids) == 1 {
+		return segment.Find(ctx, ids[0], nil)
+	}
+	rows, err := columnar.RowsOfTraces(ctx, segment, ids)
+	return rows.Append(nil), err
 }
 
 func (p *tracePart) bitmap() columnar.Bitmap {

@@ -163,8 +163,8 @@ func spanCount(t *search.Trace) (n int) {
 // indexedTraces returns the traces of a request if looking them up in the trace index is cheaper than opening the blocks.
 func indexedTraces(req *query.Request, blocks int) (ids []trace.ID) {
 	switch {
-	case req.TraceID != nil:
-		return []trace.ID{*req.TraceID}
+	case req.TraceID != nil && len(req.MoreTraces) <= blocks:
+		return req.TraceIDs()
 	case req.Search == nil || blocks < manyBlocks || len(req.Search.IDs) > blocks:
 		return nil
 	}

@@ -28,6 +28,7 @@ func (f *Frontend) Routes(mux Mux) {
 	}{
 		"/api/traces/{traceID}":    {"traces", (*session).serveTraceV1},
 		"/api/v2/traces/{traceID}": {"traces", (*session).serveTraceV2},
+		"/api/v2/traces":           {"traces", (*session).serveTraces},
 		"/api/v2/traces/diff":      {"traces", (*session).serveDiff},
 		"/api/search":              {"search", (*session).serveSearch},
 		"/api/metrics/query_range": {"metrics", (*session).serveQueryRange},

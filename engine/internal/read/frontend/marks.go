@@ -35,20 +35,25 @@ func (s *session) nameDeletions(req *query.Request) (err error) {
 	return err
 }
 
-// addPinned adds the pinned copy to the result of a lookup.
+// addPinned adds the pinned copies to the result of a lookup.
 func (s *session) addPinned(req *query.Request, found *result) error {
 	if s.f.cfg.Marks == nil || req.TraceID == nil {
 		return nil
 	}
-	otlp, err := s.f.cfg.Marks.PinnedSpans(s.ctx, req.Tenant, *req.TraceID)
-	if err == nil {
-		otlp, err = req.TraceShare.Select(otlp)
+	for _, id := range req.TraceIDs() {
+		otlp, err := s.f.cfg.Marks.PinnedSpans(s.ctx, req.Tenant, id)
+		if err == nil {
+			otlp, err = req.TraceShare.Select(otlp)
+		}
+		if err != nil {
+			found.AddGaps(gap.FromError(gap.Unreadable, "", err))
+			return s.ctx.Err()
+		}
+		if err := req.Merge(s.ctx, found.Response, &query.Response{Trace: otlp}); err != nil {
+			return err
+		}
 	}
-	if err != nil {
-		found.AddGaps(gap.FromError(gap.Unreadable, "", err))
-		return s.ctx.Err()
-	}
-	return req.Merge(s.ctx, found.Response, &query.Response{Trace: otlp})
+	return nil
 }
 
 // isPinned reports whether a trace may have a pinned copy.

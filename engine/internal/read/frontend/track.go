@@ -3,11 +3,13 @@ package frontend
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 
 	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/engine/internal/query/eval"
 	"github.com/ringctl/ringctl/engine/internal/read/querytrack"
+	"github.com/ringctl/ringctl/internal/spans/trace"
 	"github.com/ringctl/ringctl/internal/spans/traceapi"
 	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
@@ -42,7 +44,8 @@ func (s *session) track(req *query.Request, w timeRange) error {
 		return nil
 	}
 	for _, rule := range s.limits.blocked {
-		if rule.Matches(text, form) {
+		isOther := func(id trace.ID) bool { return rule.Matches(id.String(), form) }
+		if rule.Matches(text, form) || slices.ContainsFunc(req.MoreTraces, isOther) {
 			s.query.MarkBlocked()
 			return badRequest("the query is blocked by an operator (read.blocked_queries): %s", rule.Reason)
 		}

@@ -23,11 +23,16 @@ func (s *sampler) followLinks(ctx context.Context) error {
 		}
 	}
 	traces := make([]*Trace, min(len(unread), linkedTraces))
+	chosen := make([]string, len(traces))
+	for i := range chosen {
+		chosen[i] = unread[(i+1)*len(unread)/len(chosen)-1]
+	}
 	inTime, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
+	s.source.Preload(inTime, chosen)
 	err := inParallel(ctx, parallelLookups, len(traces), func(ctx context.Context, i int) error {
 		if inTime.Err() == nil {
-			traces[i] = s.source.Linked(ctx, unread[(i+1)*len(unread)/len(traces)-1])
+			traces[i] = s.source.Linked(ctx, chosen[i])
 		}
 		return nil
 	})

@@ -25,6 +25,8 @@ type Source interface {
 	Count(ctx context.Context, scope Scope) ([]int, error)
 	// Search returns any traces that have a span of the scope in the window, and whether there may be more.
 	Search(ctx context.Context, scope Scope, w Window) (found []Match, more bool, err error)
+	// Preload announces the next calls of Trace or Linked, so that the source can read these traces together.
+	Preload(ctx context.Context, ids []string)
 	// Trace returns nil if the trace cannot be read whole.
 	Trace(ctx context.Context, id string) (*Trace, error)
 	// Linked is Trace for the target of a link. That trace may never have been stored, so its absence is no gap.

@@ -123,6 +123,7 @@ func (s *sampler) read(ctx context.Context, draws []draw) (complete bool, _ erro
 	slices.SortStableFunc(unread, func(a, b string) int { return cmp.Compare(turn[a], turn[b]) })
 	inTime, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
+	s.source.Preload(inTime, unread)
 	traces := make([]*Trace, len(unread))
 	err = inParallel(ctx, parallelLookups, len(unread), func(ctx context.Context, i int) (err error) {
 		if inTime.Err() != nil {

@@ -73,6 +73,8 @@ func (m memory) Trace(_ context.Context, id string) (*Trace, error) {
 	return m.traces[slices.IndexFunc(m.traces, func(t *Trace) bool { return t.id == id })], nil
 }
 
+func (memory) Preload(context.Context, []string) {}
+
 func (m memory) Linked(_ context.Context, id string) *Trace {
 	if i := slices.IndexFunc(m.traces, func(t *Trace) bool { return t.id == id }); i >= 0 {
 		return m.traces[i]

@@ -588,7 +588,7 @@ type isQueryRequest_Query interface {
 }
 
 type QueryRequest_TraceId struct {
-	TraceId []byte `protobuf:"bytes,4,opt,name=trace_id,json=traceId,proto3,oneof"`
+	TraceId []byte `protobuf:"bytes,4,opt,name=trace_id,json=traceId,proto3,oneof"` // 16 bytes for each trace; release 0.8.0 refuses several
 }
 
 type QueryRequest_Search struct {
