@@ -6,15 +6,17 @@ import (
 	"strconv"
 )
 
-// PlainAttrs converts attributes to values that encoding/json accepts. The first of several attributes with the same key counts.
+// PlainAttrs converts attributes to values that encoding/json accepts. A repeated key has the value that
+// queries show: its last one, or the first one of service.name.
 func PlainAttrs(attrs []Attr) map[string]any { return PlainAttrsWith(attrs, hex.EncodeToString) }
 
 // PlainAttrsWith is [PlainAttrs] with another text for byte strings than hexadecimal digits.
 func PlainAttrsWith(attrs []Attr, encode func([]byte) string) map[string]any {
 	m := make(map[string]any, len(attrs))
 	for i := range attrs {
-		if _, ok := m[string(attrs[i].Key)]; !ok {
-			m[string(attrs[i].Key)] = plainValue(&attrs[i].Value, encode)
+		key := string(attrs[i].Key)
+		if key != "service.name" || m[key] == nil {
+			m[key] = plainValue(&attrs[i].Value, encode)
 		}
 	}
 	return m

@@ -6,6 +6,7 @@ import (
 	"math"
 	"math/rand/v2"
 	"reflect"
+	"slices"
 	"testing"
 
 	"github.com/ringctl/ringctl/engine/internal/columnar"
@@ -27,7 +28,9 @@ func TestAttrsJSON(t *testing.T) {
 			}
 			attrs[i] = trace.Attr{Key: text(), Value: values[r.IntN(len(values))]}
 		}
-		reference, err := json.Marshal(trace.PlainAttrs(attrs))
+		reversed := slices.Clone(attrs) // the column has the first value of a repeated key
+		slices.Reverse(reversed)
+		reference, err := json.Marshal(trace.PlainAttrs(reversed))
 		if err != nil {
 			t.Fatal(err)
 		}
