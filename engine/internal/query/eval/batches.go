@@ -41,6 +41,9 @@ func (s *Scan) InBatches(within columnar.Bitmap, attrs []*traceql.Attr, f func(p
 	return nil
 }
 
+// IsLong reports whether [Scan.InBatches] may divide the rows for an attribute.
+func (s *Scan) IsLong(a *traceql.Attr) bool { return len(s.textColumns(a).batches()) > 0 }
+
 // attrsOf lists the attributes of an expression.
 func attrsOf(expr traceql.Field) (attrs []*traceql.Attr) {
 	traceql.WalkFields(&traceql.Pipeline{Stages: []traceql.Stage{&traceql.Filter{Expr: expr}}}, func(f traceql.Field) {

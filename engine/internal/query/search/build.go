@@ -63,7 +63,7 @@ type resultBuilder struct {
 	id, start, dur cursor
 	name           texts
 	root, service  texts // of traces, if stored
-	attrs          []eval.Getter
+	attrs          []shownGetter
 	keys           []string
 	names          interner
 
@@ -230,7 +230,7 @@ func (p *Plan) buildResult(s *eval.Scan, found []foundTrace, sum *eval.TraceSumm
 // the same columns, which would invalidate the cursors.
 func (d *resultBuilder) open(shown []*traceql.Attr, show columnar.Bitmap) error {
 	for _, a := range shown {
-		get, err := d.s.ElementGetter(a, show)
+		get, err := d.getter(a, show)
 		if err != nil {
 			return err
 		}
@@ -253,6 +253,38 @@ func (d *resultBuilder) open(shown []*traceql.Attr, show columnar.Bitmap) error 
 	}
 	d.name = newTexts(v)
 	return nil
+}
+
+// shownGetter returns what a result shows of the value in a row, with memory of its own.
+type shownGetter func(row uint32) (_ trace.Value, isSet bool)
+
+// getter reads an attribute for the shown rows. It shortens long values a batch at a time, because a few hundred
+// prompts would not fit into memory together.
+func (d *resultBuilder) getter(a *traceql.Attr, show columnar.Bitmap) (shownGetter, error) {
+	if !d.s.IsLong(a) {
+		get, err := d.s.ElementGetter(a, show)
+		return func(row uint32) (trace.Value, bool) {
+			v := get(row)
+			return d.owned(v.Attribute()), v.Set
+		}, err
+	}
+	byRow := map[uint32]trace.Value{}
+	err := d.s.InBatches(show, []*traceql.Attr{a}, func(part columnar.Bitmap) error {
+		get, err := d.s.ElementGetter(a, part)
+		if err != nil {
+			return err
+		}
+		for row := range part.All {
+			if v := get(row); v.Set {
+				byRow[row] = d.owned(v.Attribute())
+			}
+		}
+		return nil
+	})
+	return func(row uint32) (trace.Value, bool) {
+		v, isSet := byRow[row]
+		return v, isSet
+	}, err
 }
 
 // newestOrder returns the position of each trace in the result.
@@ -354,8 +386,8 @@ func (d *resultBuilder) span(sp *Span, row uint32) {
 	list := d.shown.take(len(d.attrs))
 	n := 0
 	for i, get := range d.attrs {
-		if v := get(row); v.Set {
-			list[n] = eval.Attribute{Key: d.keys[i], Value: d.owned(v.Attribute())}
+		if v, ok := get(row); ok {
+			list[n] = eval.Attribute{Key: d.keys[i], Value: v}
 			n++
 		}
 	}

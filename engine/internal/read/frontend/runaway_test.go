@@ -2,6 +2,7 @@ package frontend
 
 import (
 	"encoding/binary"
+	"encoding/hex"
 	"encoding/json"
 	"fmt"
 	"math/rand"
@@ -97,6 +98,30 @@ func TestRunawayTraceFailsNoQuery(t *testing.T) {
 	namesTrace := func(g gap.Gap) bool { return g.Code.OnlyMarks() && strings.Contains(g.Text, trace.ID{15: 7}.String()) }
 	if len(got.Search.Traces) != 1 || !slices.ContainsFunc(got.Gaps(), namesTrace) {
 		t.Errorf("got %+v, want the small trace and a mark that names the large one", got.Search)
+	}
+}
+
+// The values that the result shows would together take three times the memory of the query.
+func TestSearchHoldsFewLongValuesAtOnce(t *testing.T) {
+	testsize.NotShort(t)
+	r := rand.New(rand.NewSource(1))
+	a := newArrivals(t, r)
+	var b trace.Builder
+	for id := range byte(48) {
+		text := make([]byte, 512<<10)
+		r.Read(text)
+		prompt := trace.Attr{Key: []byte("prompt"), Value: trace.StringValue(hex.AppendEncode(nil, text))}
+		b.AddSpan(&trace.Span{TraceID: trace.ID{1, id / 3}, SpanID: trace.SpanID{id + 1}, Attrs: []trace.Attr{prompt}})
+	}
+	a.upload(time.Unix(0, querytest.Epoch), b.Append(nil))
+	ctx := budget.NewContext(t.Context(), budget.New(0, "").Query(16<<20, "the test"))
+	req := &query.Request{Search: &search.Request{Query: `{ span.prompt != "" }`, SpansPerSet: 3}}
+	got, err := executor.NewQuery(req, nil, []columnar.Source{a.stored[a.metas[0].ID]}).Run(ctx, 1)
+	if err != nil || len(got.Search.Traces) != 16 {
+		t.Fatalf("got the error %v, want 16 traces", err)
+	}
+	if shown := got.Search.Traces[0].Sets[0].Spans[2].Attrs[0].Value.Bytes; !strings.Contains(string(shown), "1048576 bytes") {
+		t.Errorf("got %.100s, want the beginning of the value with its size", shown)
 	}
 }
 
