@@ -1647,6 +1647,61 @@ paths:
             text/plain: {}
           description: What went wrong
       summary: List the names of attributes by scope
+  /api/v2/traces:
+    get:
+      parameters:
+        - description: The tenant, with multitenancy_enabled. Queries accept several, separated by |.
+          in: header
+          name: X-Scope-OrgID
+          required: false
+          schema:
+            type: string
+        - description: The same as partial, for clients that can only set headers.
+          in: header
+          name: X-Allow-Partial-Results
+          required: false
+          schema:
+            type: boolean
+        - description: 'Accept a result that lacks data. Default: read.allow_partial_results.'
+          in: query
+          name: partial
+          required: false
+          schema:
+            type: boolean
+        - description: Start of the time range in Unix seconds. A search needs end too.
+          in: query
+          name: start
+          required: false
+          schema:
+            type: integer
+        - description: End of the time range in Unix seconds.
+          in: query
+          name: end
+          required: false
+          schema:
+            type: integer
+        - description: 'Without start: the length of the time range. Default for metrics: 1h.'
+          in: query
+          name: since
+          required: false
+          schema:
+            type: string
+        - description: Up to 1,000 trace IDs, separated by commas.
+          in: query
+          name: ids
+          required: false
+          schema:
+            type: string
+      responses:
+        "200":
+          content:
+            application/protobuf: {}
+          description: Success
+        default:
+          content:
+            text/plain: {}
+          description: What went wrong
+      summary: 'Get many traces as protobuf: a field 1 of type TracesData for each of the first IDs, which is empty if only the lookup of that trace can say what it lacks'
   /api/v2/traces/{traceID}:
     get:
       parameters:
