@@ -74,7 +74,9 @@ func measureInterfaces(ctx context.Context, c config, out, progress io.Writer) e
 		return fmt.Errorf("-interfaces: %w", err)
 	}
 	var names []string
-	head, cells, costs := "| ms |", map[string]string{}, map[string]operationCost{}
+	head := "| ms |"
+	cells := map[string]string{}
+	costs := map[string]operationCost{}
 	for _, spans := range []int64{c.spans / smallDivisor, c.spans} {
 		for _, roundTrip := range c.interfaces.roundTrips {
 			head += fmt.Sprintf(" %d spans, %d ms |", spans, roundTrip.Milliseconds())

@@ -59,7 +59,7 @@ var parameters = map[string]parameter{
 	"maxSeries":      {"integer", "", "The largest number of series."},
 	"limit":          {"integer", "20", "The largest number of traces, names or values."},
 	"cursor":         {"string", "", "With the hint order: empty for the first page, then the field nextCursor that this parameter adds to the response."},
-	"quick":          {"boolean", "", "For a client that only collects IDs: in a large bucket, spans far from the time range then count neither for the order nor for the counts of a trace that has its root."},
+	"quick":          {"boolean", "", aboutQuick},
 	"spss":           {"integer", "3", "The largest number of spans per span set."},
 	"tags":           {"string", "", "Instead of q: attributes in logfmt, such as service.name=cart."},
 	"minDuration":    {"string", "", "The shortest duration of a trace."},
@@ -85,6 +85,9 @@ var parameters = map[string]parameter{
 	"X-Allow-Partial-Results":          {"boolean", "", "The same as partial, for clients that can only set headers."},
 	"skip-conflicting-overrides-check": {"boolean", "", "Also replace limits that the operator has set."},
 }
+
+const aboutQuick = "For a client that only collects IDs: in a large bucket, spans far from the time range then count " +
+	"neither for the order nor for the counts of a trace that has its root."
 
 const plainText = "text/plain"
 
@@ -117,7 +120,8 @@ func queryOperations() []operation {
 		{route: "POST /api/v2/traces/diff", summary: "Compare two traces; start, end and format are optional", params: "X-Scope-OrgID",
 			body: object{"base": side, "compare": side, "format": "trace-summary-v0-native"}, returns: anyObject, shows: "buy"},
 		{route: "GET /api/search", summary: "Search traces",
-			params: lookup + " q limit cursor quick spss tags minDuration maxDuration", returns: &tempopb.SearchResponse{}, shows: "buy"},
+			params:  lookup + " q limit cursor quick spss tags minDuration maxDuration",
+			returns: &tempopb.SearchResponse{}, shows: "buy"},
 		{route: "GET /api/search/tags", summary: "List the names of attributes",
 			params: tags + " scope", returns: &tempopb.SearchTagsResponse{}, shows: "items"},
 		{route: "GET /api/v2/search/tags", summary: "List the names of attributes by scope",

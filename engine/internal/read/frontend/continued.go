@@ -306,7 +306,8 @@ type lookupJob struct {
 
 // locate runs some lookups at once, and returns the result of each.
 func (l *locator) locate(ctx context.Context, lookups ...lookup) ([]locations, error) {
-	shares, memory := l.shares, l.s.results.Part()
+	shares := l.shares
+	memory := l.s.results.Part()
 	defer memory.Release()
 	ctx, cancel := context.WithCancel(budget.NewContext(ctx, memory))
 	defer cancel()
@@ -321,7 +322,8 @@ func (l *locator) locate(ctx context.Context, lookups ...lookup) ([]locations, e
 			if len(job.Locate) == 0 || len(x.blocks) == 0 {
 				continue
 			}
-			job.Tenant, job.Blocks = l.tenant, blockIDs(x.blocks)
+			job.Tenant = l.tenant
+			job.Blocks = blockIDs(x.blocks)
 			job.Search = &search.Request{Query: "{ false }", Tenant: job.Tenant, Limit: 1}
 			job.Search.Start, job.Search.End = x.within.start, x.within.end
 			preferred := querierOfShare(n, len(shares), l.firstBlock, l.queriers)

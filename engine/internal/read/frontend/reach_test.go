@@ -98,7 +98,8 @@ func TestSearchInALargeBucketIsExact(t *testing.T) {
 		`{ trace:duration > 4h }`:                  3,
 		`{ name = "step" } | count() = 1`:          3,
 	} {
-		got, err := (&session{f: a.f, ctx: t.Context(), tenants: []string{""}}).search(search.Request{Query: text, Limit: 20}, w)
+		s := &session{f: a.f, ctx: t.Context(), tenants: []string{""}}
+		got, err := s.search(search.Request{Query: text, Limit: 20}, w)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -120,7 +120,8 @@ func TestSearchHoldsFewLongValuesAtOnce(t *testing.T) {
 	if err != nil || len(got.Search.Traces) != 16 {
 		t.Fatalf("got the error %v, want 16 traces", err)
 	}
-	if shown := got.Search.Traces[0].Sets[0].Spans[2].Attrs[0].Value.Bytes; !strings.Contains(string(shown), "1048576 bytes") {
+	shown := got.Search.Traces[0].Sets[0].Spans[2].Attrs[0].Value.Bytes
+	if !strings.Contains(string(shown), "1048576 bytes") {
 		t.Errorf("got %.100s, want the beginning of the value with its size", shown)
 	}
 }

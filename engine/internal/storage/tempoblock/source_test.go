@@ -176,7 +176,8 @@ func withRepeatedKeys(t *testing.T, r *rand.Rand, messages [][]byte) (changed []
 func TestResultsEqualThoseOfConvertedBlocks(t *testing.T) {
 	for seed := range int64(6) {
 		r := rand.New(rand.NewSource(seed))
-		b, all := must(local.Open(t.TempDir())), withRepeatedKeys(t, r, querytest.Random(seed, 40))
+		b := must(local.Open(t.TempDir()))
+		all := withRepeatedKeys(t, r, querytest.Random(seed, 40))
 		var metas []*block.Meta
 		var want []columnar.Source
 		for i := range 1 + r.Intn(2) {
