@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	queryeval "github.com/ringctl/ringctl/engine/internal/query/eval"
 	"github.com/ringctl/ringctl/engine/internal/query/metrics"
 	"github.com/ringctl/ringctl/internal/spans/traceql"
 )
@@ -55,6 +56,9 @@ func (e *evaluation) addSpan(cells map[string]map[int][]float64, m *traceql.Metr
 	var parts []string
 	for _, a := range m.By {
 		x := e.chosen(a, s)
+		if text, ok := x.(string); ok {
+			x = string(queryeval.Shorten([]byte(text)))
+		}
 		parts = append(parts, fmt.Sprintf("%s=%s", a, Show(x)))
 	}
 	labels := strings.Join(parts, " ")
