@@ -128,8 +128,13 @@ func (l *loader) Span(raw []byte) error {
 
 func attrMap(attrs []trace.Attr) map[string]any {
 	m := map[string]any{}
-	for i := range attrs { // the last with a key counts, even if it is empty
+	hasService := false
+	for i := range attrs { // the last with a key counts, even if it is empty, but the first service
 		k := string(attrs[i].Key)
+		if k == "service.name" && hasService {
+			continue
+		}
+		hasService = hasService || k == "service.name"
 		if m[k] = plain(&attrs[i].Value); m[k] == nil {
 			delete(m, k)
 		}

@@ -9,28 +9,19 @@ import (
 	"github.com/ringctl/ringctl/internal/spans/trace"
 )
 
-// An attribute that an earlier one with its key hides is listed only once a resource has it first.
+// A condition tests all values of a repeated key, so all their types are listed.
 func TestFieldsOfResourcesWithARepeatedKey(t *testing.T) {
 	number := trace.Attr{Key: []byte("k"), Value: trace.IntValue(1)}
 	text := trace.Attr{Key: []byte("k"), Value: trace.StringValue([]byte("a"))}
-	hiding := trace.Group{Raw: trace.AppendResource(nil, &trace.Resource{Attrs: []trace.Attr{number, text}})}
-	showing := trace.Group{Raw: trace.AppendResource(nil, &trace.Resource{Attrs: []trace.Attr{text}})}
-	for _, c := range []struct {
-		resources []trace.Group
-		want      []columnar.Type
-	}{
-		{[]trace.Group{hiding}, []columnar.Type{columnar.Int}},
-		{[]trace.Group{hiding, showing}, []columnar.Type{columnar.Int, columnar.String}},
-	} {
-		var set FieldSet
-		set.Update(&Columns{Resources: c.resources})
-		var got []columnar.Type
-		for _, f := range set.Fields() {
-			got = append(got, f.Type)
-		}
-		if !slices.Equal(got, c.want) {
-			t.Errorf("%d resources: got the types %v, want %v", len(c.resources), got, c.want)
-		}
+	resource := trace.Group{Raw: trace.AppendResource(nil, &trace.Resource{Attrs: []trace.Attr{number, text}})}
+	var set FieldSet
+	set.Update(&Columns{Resources: []trace.Group{resource}})
+	var got []columnar.Type
+	for _, f := range set.Fields() {
+		got = append(got, f.Type)
+	}
+	if want := []columnar.Type{columnar.Int, columnar.String}; !slices.Equal(got, want) {
+		t.Errorf("got the types %v, want %v", got, want)
 	}
 }
 
