@@ -73,17 +73,37 @@ func oneSpan(id trace.ID, size int) []byte {
 	return b.Append(nil)
 }
 
+// serveMany returns up to n traces, and leaves the second one to a lookup.
+func serveMany(w http.ResponseWriter, r *http.Request, n int) {
+	if n == 0 {
+		http.NotFound(w, r)
+	}
+	texts := strings.Split(r.URL.Query().Get("ids"), ",")
+	for i, text := range texts[:min(n, len(texts))] {
+		var otlp []byte
+		if id, _ := trace.ParseID(text); i != 1 {
+			otlp = oneSpan(id, 10)
+		}
+		_, _ = w.Write(protowire.AppendBytes(protowire.AppendTag(nil, fieldTrace, protowire.BytesType), otlp))
+	}
+}
+
 func TestExportHidesRoundTripsAndKeepsItsOrder(t *testing.T) {
 	for _, c := range []struct {
 		traces, firstSize int
+		atOnce            int // the traces that the server returns for one request; 0 is Tempo
 		want              []int
-	}{{72, 10, []int{8, 32, 32}}, {24, smallTrace, []int{8, 8, 8}}} {
+	}{{72, 10, 0, []int{1, 8, 32, 32}}, {24, smallTrace, 0, []int{1, 8, 8, 8}}, {72, 10, 40, []int{1, 2, 1}}} {
 		synctest.Test(t, func(t *testing.T) {
 			var ids []trace.ID
 			for i := range c.traces {
 				ids = append(ids, trace.ID{byte(i + 1)})
 			}
 			server := &distant{respond: func(w http.ResponseWriter, r *http.Request) {
+				if r.URL.Query().Has("ids") {
+					serveMany(w, r, c.atOnce)
+					return
+				}
 				id, _ := trace.ParseID(path.Base(r.URL.Path))
 				size := 10
 				if id == ids[0] {

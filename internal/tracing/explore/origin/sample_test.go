@@ -22,6 +22,8 @@ func (*distant) Search(context.Context, Scope, Window) (found []Match, more bool
 	return found, false, nil
 }
 
+func (*distant) Preload(context.Context, []string) {}
+
 func (d *distant) Trace(context.Context, string) (*Trace, error) {
 	d.lookups.Add(1)
 	<-d.release
