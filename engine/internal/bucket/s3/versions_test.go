@@ -11,21 +11,27 @@ import (
 )
 
 func TestRemovingOldVersionsChangesNoObject(t *testing.T) {
-	entry := func(kind, key, id, isLatest string) string {
-		return "<" + kind + "><Key>prod/~index/" + key + "</Key><VersionId>" + id + "</VersionId><IsLatest>" + isLatest +
-			"</IsLatest></" + kind + ">"
+	entry := func(kind, key, id, isLatest, day string) string {
+		return "<" + kind + "><Key>prod/" + key + "</Key><VersionId>" + id + "</VersionId><IsLatest>" + isLatest +
+			"</IsLatest><LastModified>2026-01-0" + day + "T00:00:00Z</LastModified></" + kind + ">"
 	}
-	listing := "<ListVersionsResult>" + entry("DeleteMarker", "gone", "marker", "true") +
-		entry("Version", "gone", "hidden", "false") + entry("Version", "kept", "current", "true") +
-		entry("Version", "kept", "earlier", "false") + "</ListVersionsResult>"
+	usual := entry("DeleteMarker", "~index/gone", "marker", "true", "3") +
+		entry("Version", "~index/gone", "hidden", "false", "2") +
+		entry("Version", "~index/kept", "current", "true", "5") +
+		entry("Version", "~index/kept", "earlier", "false", "4") +
+		entry("Version", "~index/kept", "earliest", "false", "1")
 	for _, c := range []struct {
-		versioning, locked string
-		want               []string
-		fails              bool
+		versioning, listing, locked string
+		want                        []string
+		fails                       bool
 	}{
-		{"Enabled", "", []string{"hidden", "earlier", "marker"}, false},
-		{"Enabled", "hidden", nil, true},
-		{"Suspended", "", nil, true},
+		{"Enabled", usual, "", []string{"earliest", "hidden", "earlier", "marker"}, false},
+		{"Enabled", usual, "earlier", []string{"earliest", "hidden", "marker"}, true},
+		{"Enabled", usual, "hidden", []string{"earliest"}, true},
+		{"Enabled", usual, "earliest", nil, true},
+		{"Enabled", entry("Version", "~index/kept", "unmarked", "false", "1"), "", nil, false},
+		{"Enabled", usual + entry("Version", "tenant/block", "other", "false", "1"), "", nil, true},
+		{"Suspended", usual, "", nil, true},
 	} {
 		removed := make(chan string, 4)
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -38,7 +44,7 @@ func TestRemovingOldVersionsChangesNoObject(t *testing.T) {
 			case query.Has("versioning"):
 				_, _ = io.WriteString(w, "<VersioningConfiguration><Status>"+c.versioning+"</Status></VersioningConfiguration>")
 			case query.Has("versions") && query.Get("prefix") == "prod/~index/":
-				_, _ = io.WriteString(w, listing)
+				_, _ = io.WriteString(w, "<ListVersionsResult>"+c.listing+"</ListVersionsResult>")
 			default:
 				_, _ = io.WriteString(w, "<ListBucketResult></ListBucketResult>")
 			}
