@@ -1,7 +1,6 @@
 package frontend
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -40,17 +39,6 @@ func unifyTypes(traces []search.Trace) {
 			}
 		}
 	})
-}
-
-// acceptsNewFields reports whether a client can read the JSON fields of Tempo 3.1 and later. Older releases of
-// Grafana and of Tempo's own tools fail on a field that they do not know, and those tools do not name their release.
-func acceptsNewFields(userAgent string) bool {
-	var major, minor, patch int
-	if _, err := fmt.Sscanf(userAgent, "Grafana/%d.%d.%d", &major, &minor, &patch); err == nil {
-		return slices.Compare([]int{major, minor, patch}, []int{13, 2, 2}) >= 0
-	}
-	isUnnamed := userAgent == "" || strings.HasPrefix(userAgent, "Go-http-client/")
-	return !isUnnamed && !strings.HasPrefix(userAgent, "Grafana")
 }
 
 func eachAttributeList(traces []search.Trace, visit func(*[]eval.Attribute)) {

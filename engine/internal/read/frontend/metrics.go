@@ -58,7 +58,7 @@ func (s *session) serveQueryRange(w *response, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return m.encodeRange(s.jsonStream(w), acceptsNewFields(r.UserAgent()))
+	return m.encodeRange(s.jsonStream(w))
 }
 
 // serveQueryInstant serves /api/metrics/query.
@@ -178,7 +178,7 @@ func withoutRepeats(labels []eval.Attribute) []eval.Attribute {
 }
 
 // encodeRange sends a tempopb.QueryRangeResponse. Steps without a value are omitted.
-func (m *metricsResult) encodeRange(out *textStream, withStep bool) (err error) {
+func (m *metricsResult) encodeRange(out *textStream) (err error) {
 	b := []byte(`{"series":[`)
 	var stamps [][]byte // the start of the sample of each step
 	for i := range m.Series {
@@ -194,9 +194,7 @@ func (m *metricsResult) encodeRange(out *textStream, withStep bool) (err error) 
 		}
 	}
 	b = appendSearchMetrics(append(b, ']'), m.result, &m.SeriesSet.Stats)
-	if withStep {
-		b = appendNumber(b, `,"step":"`, m.Step)
-	}
+	b = appendNumber(b, `,"step":"`, m.Step)
 	return out.end(append(appendPartial(b, m.missing), '}'))
 }
 

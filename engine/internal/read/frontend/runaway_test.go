@@ -201,7 +201,7 @@ func TestLookupSaysWhoHasPruned(t *testing.T) {
 		}
 		api = mux(respond(&query.Response{Trace: c.otlp}, nil), Config{Limits: limits, PrunesByDefault: c.byDefault})
 		var asJSON struct{ PruneStatus pruneStatus }
-		body = call(api, http.MethodGet, path, "User-Agent", "curl/8").Body.Bytes()
+		body = call(api, http.MethodGet, path).Body.Bytes()
 		if err := json.Unmarshal(body, &asJSON); err != nil || asJSON.PruneStatus != c.want {
 			t.Errorf("case %d: got %.200s in JSON, want the prune status %d", i, body, c.want)
 		}

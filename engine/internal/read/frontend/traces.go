@@ -164,7 +164,7 @@ func (s *session) serveTraceV2(w *response, r *http.Request) error {
 		return w.send(typeOutline+"+json", b)
 	}
 	rest := appendPartial([]byte(`,"metrics":{}`), missing)
-	if how.pruned != notPruned && acceptsNewFields(r.UserAgent()) {
+	if how.pruned != notPruned {
 		rest = strconv.AppendInt(append(rest, `,"pruneStatus":`...), int64(how.pruned), 10)
 	}
 	rest = append(rest, '}')
