@@ -79,7 +79,7 @@ func Parse(cfg *Config, text []byte) error {
 	if len(doc.Content) == 0 {
 		return nil
 	}
-	root, flagTarget := doc.Content[0], cfg.Target
+	root := doc.Content[0]
 	yamltree.Resolve(root)
 	if disabled := yamltree.Get(root, "compactor", "disabled"); disabled != nil {
 		_ = disabled.Decode(&cfg.Worker.compactorDisabled) // a wrong type is reported under the key's new name
@@ -96,8 +96,7 @@ func Parse(cfg *Config, text []byte) error {
 		cfg.warnings = append(cfg.warnings, l.Warnings()...)
 	}
 	cfg.Target = tempoconfig.CurrentTarget(cfg.Target)
-	microservices := cfg.Target != TargetAll || flagTarget != TargetAll
-	if cfg.Ingest.Kafka.Address != "" && microservices && yamltree.Get(root, "distributor", "write_path") == nil {
+	if cfg.Ingest.Kafka.Address != "" && yamltree.Get(root, "distributor", "write_path") == nil {
 		cfg.Distributor.WritePath = PathKafka
 		cfg.warnings = append(cfg.warnings, "spans are written to Kafka, because ingest.kafka.address is set; distributor.write_path selects another write path")
 	}

@@ -51,3 +51,18 @@ func TestReferenceWithoutExpansionNamesTheFlag(t *testing.T) {
 		}
 	}
 }
+
+func TestKafkaAddressSelectsTheWritePath(t *testing.T) {
+	const kafka = "ingest: {kafka: {address: 'k:9092', topic: t}}\n"
+	for file, want := range map[string]string{
+		kafka:                         PathKafka,
+		kafka + "target: distributor": PathKafka,
+		kafka + "distributor: {write_path: replicated}":           PathReplicated,
+		"ingest: {kafka: {address: 'localhost:9092', topic: ''}}": PathReplicated, // the defaults of Tempo 3
+	} {
+		cfg := Default(TargetAll, t.TempDir())
+		if err := Parse(&cfg, []byte(file)); err != nil || cfg.Distributor.WritePath != want {
+			t.Errorf("%q: got %s and %v, want %s", file, cfg.Distributor.WritePath, err, want)
+		}
+	}
+}

@@ -100,6 +100,7 @@ func TestBackupOfAClusterWithAllWritePaths(t *testing.T) {
 	s3 := fmt.Sprintf("s3: {endpoint: %s, bucket: copies, prefix: nightly, access_key: k, secret_key: s, region: r, "+
 		"insecure: true, forcepathstyle: true}", store.Listener.Addr())
 	c := newCluster(t)
+	edit(t, c.config, "distributor:\n", "distributor:\n  write_path: replicated\n")
 	edit(t, c.config, "max_block_duration: 3s", "max_block_duration: 1h", "blocklist_poll: 1s}}",
 		"blocklist_poll: 1s, "+s3+"}}"+strings.Replace(kafka(t), "section_duration: 1s", "section_duration: 5m", 1))
 	edit(t, filepath.Join(c.dir, "overrides.yaml"),
