@@ -198,7 +198,12 @@ func (o *drainOptions) nextStep(s *client.DrainStatus) string {
 
 func drainDocument(s *client.DrainStatus) *render.Document {
 	t := &render.Table{Columns: []render.Column{{Title: "PARTITION", Right: true}, {Title: "STATE"}, {Title: "SINCE"}, {Title: "LOCKED"}, {Title: "OWNERS"}, {Title: "SAFE"}, {Title: "NEXT"}}}
-	t.Add(s.Partition, s.State, model.FormatTime(s.Since), document.YesNo(s.Locked), strings.Join(s.Owners, ","), document.YesNo(s.Safe), s.Next)
+	safeToRemove := document.YesNo(s.Safe)
+	if s.State == client.StateGone {
+		safeToRemove = "" // nothing is left to remove
+	}
+	t.Add(s.Partition, s.State, model.FormatTime(s.Since), document.YesNo(s.Locked), strings.Join(s.Owners, ","),
+		safeToRemove, s.Next)
 	return &render.Document{Kind: "DrainStatus", Data: s, Table: t, Names: []string{strconv.Itoa(int(s.Partition))}}
 }
 
