@@ -19,6 +19,11 @@ func replicasAbsent(p *diagnosis, r Rule) {
 	needed = slices.DeleteFunc(needed, func(a ringapi.Absence) bool { return a.State == ringapi.HolderUploaded })
 	if len(needed) > 0 {
 		f.Action = "Start them with their disks. If the disks are gone for good, forget them, which gives up the spans."
+		if len(p.shown.Nodes) == 1 { // a node that has not found its cluster sees the same as the survivor of an outage
+			f.Action = "If they are running, this node has not reached them: correct its memberlist.join_members, and " +
+				"forget nothing. Otherwise start them with their disks. If the disks are gone for good, forget them, " +
+				"which gives up the spans."
+		}
 		f.Fix = model.Command("forget", ringapi.AbsentNames(needed), "--everywhere", "--force")
 	}
 	if len(needed) > 0 &&
