@@ -1,6 +1,7 @@
 package client_test
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -25,28 +26,28 @@ func TestNoChangeBreaksARequest(t *testing.T) {
 			continue
 		}
 		w.varyPartitions(rng)
-		for _, c := range w.changes(t) {
+		for _, c := range slices.Concat(w.instanceChanges(t), w.rebalances(), w.partitionChanges(t)) {
 			objects := func(check client.Check) bool { return check.Level != client.Pass }
 			if slices.ContainsFunc(c.checks, objects) {
 				continue
 			}
 			passed[c.action]++
-			if broken := w.brokenIn(c.after); broken != "" {
+			if broken := c.before.brokenIn(c.after); broken != "" {
 				t.Fatalf("seed %d: %s %s breaks %s, with the checks %+v in %+v",
-					seed, c.action, c.subject, broken, c.checks, *w)
+					seed, c.action, c.subject, broken, c.checks, *c.before)
 			}
 		}
 	}
 	for _, action := range []client.Action{client.Forget, client.DrainInstance, client.Activate, client.Deactivate,
-		client.RemovePartition, client.RemoveOwner} {
+		client.RemovePartition, client.RemoveOwner, client.Lock, client.Unlock, client.UndoDrain, client.Rebalance} {
 		if passed[action] == 0 {
 			t.Errorf("no cluster allowed %s", action)
 		}
 	}
 }
 
-// varyPartitions adds a partition, takes some owners away, and lets more of them fail than [randomWorld] does. Some
-// partitions get an owner whose instance has been forgotten.
+// varyPartitions adds a partition, locks some, takes some owners away, and lets more of them fail than [randomWorld]
+// does. Some partitions get an owner whose instance has been forgotten.
 func (w *world) varyPartitions(rng *rand.Rand) {
 	if w.partitionKey == "" {
 		return
@@ -55,6 +56,7 @@ func (w *world) varyPartitions(rng *rand.Rand) {
 	w.partitions = append(w.partitions, part{state: states[rng.IntN(len(states))]})
 	for n := range w.partitions {
 		w.partitions[n].owners = nil
+		w.partitions[n].locked = rng.IntN(4) == 0
 	}
 	for n := range w.members {
 		m := &w.members[n]
@@ -72,45 +74,87 @@ type change struct {
 	action  client.Action
 	subject string
 	checks  []client.Check
-	after   *world
+	// before is the world in which it is made.
+	before, after *world
 }
 
-// changes returns the changes that are possible in the world. Locks are left out, because no request reads them.
-func (w *world) changes(t *testing.T) (out []change) {
+// instanceChanges returns the changes that are possible in the instance ring of the world.
+func (w *world) instanceChanges(t *testing.T) (out []change) {
 	view := w.snapshot()
 	for _, m := range w.members {
 		forgotten := w.changed(func(*member) {})
 		forgotten.members = slices.DeleteFunc(forgotten.members, func(o member) bool { return o.id == m.id })
 		if m.dead { // the check of the heartbeat refuses the others
-			out = append(out, change{client.Forget, m.id, client.ForgetChecks(view, &view.Rings[0], m.id), forgotten})
+			out = append(out, change{client.Forget, m.id, client.ForgetChecks(view, &view.Rings[0], m.id), w, forgotten})
 		}
-		if w.replicated() {
-			drained := w.changed(func(o *member) { o.readOnly = o.id == m.id })
-			checks := []client.Check{client.DrainCheck(view, &view.Rings[0], m.id)}
-			out = append(out, change{client.DrainInstance, m.id, checks, drained})
+		if !w.replicated() {
+			continue
 		}
+		drained := w.changed(func(o *member) { o.readOnly = o.id == m.id })
+		checks := []client.Check{client.DrainCheck(view, &view.Rings[0], m.id)}
+		out = append(out, change{client.DrainInstance, m.id, checks, w, drained})
+		if w.product == "loki" { // it has no read-only ingesters
+			continue
+		}
+		checks, err := client.UndoChecks(drained.snapshot(), m.id)
+		if err != nil {
+			t.Fatalf("undo the drain of %s in %+v: %v", m.id, *w, err)
+		}
+		out = append(out, change{client.UndoDrain, m.id, checks, drained, w})
 	}
-	states := map[client.Action]partition.State{client.Activate: partition.Active,
-		client.Deactivate: partition.Inactive, client.RemovePartition: partition.Deleted}
+	return out
+}
+
+// rebalances returns a change for each move of a rebalance, because the ring serves requests between the moves too.
+func (w *world) rebalances() (out []change) {
+	if !w.replicated() {
+		return nil
+	}
+	checks, moves := client.RebalanceChecks(w.snapshot())
+	after := w
+	for n, move := range moves {
+		after = after.changed(func(m *member) {
+			if m.id == move.ID {
+				m.tokens = move.Tokens
+			}
+		})
+		out = append(out, change{client.Rebalance, fmt.Sprint("up to move ", n), checks, w, after})
+	}
+	return out
+}
+
+// partitionChanges returns the changes that are possible in the partition ring of the world. The undo of a plan makes
+// the same requests.
+func (w *world) partitionChanges(t *testing.T) (out []change) {
+	view := w.snapshot()
 	for n, p := range w.partitions {
 		for i, owner := range p.owners {
-			checks, err := client.PartitionChecks(view, client.PartitionRequest{Owner: owner, Action: client.RemoveOwner})
+			checks, _, err := client.PartitionChecks(view, client.PartitionRequest{Owner: owner, Action: client.RemoveOwner})
 			if err != nil {
 				t.Fatalf("remove the owner %s in %+v: %v", owner, *w, err)
 			}
 			after := w.changed(func(*member) {})
 			after.partitions[n].owners = slices.Delete(slices.Clone(p.owners), i, i+1)
-			out = append(out, change{client.RemoveOwner, owner, checks, after})
+			out = append(out, change{client.RemoveOwner, owner, checks, w, after})
 		}
-		for _, action := range []client.Action{client.Activate, client.Deactivate, client.RemovePartition} {
-			checks, err := client.PartitionChecks(view, client.PartitionRequest{Partition: int32(n), Action: action})
-			if err != nil {
-				t.Fatalf("%s partition %d in %+v: %v", action, n, *w, err)
+		for _, req := range []client.PartitionRequest{
+			{Action: client.Activate}, {Action: client.Deactivate}, {Action: client.Deactivate, AndLock: true},
+			{Action: client.RemovePartition}, {Action: client.Lock}, {Action: client.Unlock},
+		} {
+			req.Partition = int32(n)
+			checks, written, err := client.PartitionChecks(view, req)
+			if p.locked && errors.Is(err, partition.ErrLocked) {
+				continue
 			}
-			if p.state != states[action] {
-				after := w.changed(func(*member) {})
-				after.partitions[n] = part{state: states[action], owners: p.owners}
-				out = append(out, change{action, fmt.Sprint(n), checks, after})
+			if err != nil {
+				t.Fatalf("%s partition %d in %+v: %v", req.Action, n, *w, err)
+			}
+			entry := written.Partitions[req.Partition]
+			after := w.changed(func(*member) {})
+			keepsState := entry.State == p.state
+			after.partitions[n] = part{state: entry.State, old: p.old && keepsState, owners: p.owners}
+			if !keepsState || entry.StateChangeLocked != p.locked {
+				out = append(out, change{req.Action, fmt.Sprint(n), checks, w, after})
 			}
 		}
 	}
@@ -122,7 +166,7 @@ func (w *world) brokenIn(after *world) string {
 	if w.answersQueries() && !after.answersQueries() {
 		return "queries"
 	}
-	for _, m := range w.members {
+	for _, m := range slices.Concat(w.members, after.members) {
 		for _, token := range m.tokens {
 			if w.replicated() && w.writeSucceeds(token-1) && !after.writeSucceeds(token-1) {
 				return fmt.Sprint("the write of key ", token-1)

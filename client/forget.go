@@ -214,6 +214,7 @@ func (r *planViews) forgetStep(target *model.Ring, id string) (Step, []Check) {
 		checks = append(checks, Check{Name: "heartbeat", Level: Refuse, ID: id, Text: text, Until: until})
 		s.Fingerprint = fingerprint(&e, false)
 	}
+	checks = append(checks, r.copiesChecks(target.Key, id, e.State)...)
 	if alive < len(r.All) && e.State != ring.Left {
 		checks = append(checks, Check{Name: "views", Level: Warn, ID: id,
 			Text: fmt.Sprintf("only %d of %d views contain it", alive, len(r.All))})
@@ -224,6 +225,27 @@ func (r *planViews) forgetStep(target *model.Ring, id string) (Step, []Check) {
 	s.removed = model.RawRing(&ring.Desc{Instances: map[string]ring.Instance{id: tomb}})
 	s.pair = wire.Pair{Key: model.Raw(target.Key), Codec: ring.Codec, Value: ring.EncodeValue(s.removed)}
 	return s, checks
+}
+
+// copiesChecks objects to removing an entry that keeps queries complete. After a graceful stop, which is a scale-down,
+// it refuses. After a crash it only warns, because the replacement is not ready until the entry is gone.
+func (r *planViews) copiesChecks(key, id string, state ring.State) []Check {
+	v, of, err := r.ViewWith(key)
+	if err != nil {
+		return nil
+	}
+	until := v.EntryNeededUntil(of, id)
+	if until.IsZero() {
+		return nil
+	}
+	check := Check{Name: "copies", Level: Warn, ID: id, Code: model.ReasonMissingCopies,
+		Text: "without its entry, queries can miss recent data until " + model.FormatTime(until)}
+	if state == ring.Leaving {
+		check.Level = Refuse
+		check.Until = until
+		check.Text += ". Wait, or use --force to accept that"
+	}
+	return []Check{check}
 }
 
 // ownsPartitions reports whether the instances of a ring are the owners of a partition ring.

@@ -98,9 +98,10 @@ func (c *Client) drainOnce(ctx context.Context, run *jobs.Run, r *cluster.Views,
 	h *model.Handover) (*jobs.Status, error) {
 	s := &jobs.Status{ID: h.ID, Done: true}
 	if h.BecomesReadOnly() {
-		d := jobs.InstanceDrain{ID: h.ID, Product: h.Product, Since: h.Since}
+		d := jobs.InstanceDrain{ID: h.ID, Product: h.Product, Since: h.Since, Attempts: h.UploadAttempts}
 		s, err := d.Poll(ctx, run, r)
 		h.Since = d.Since
+		h.UploadAttempts = d.Attempts
 		return s, err
 	}
 	if !h.ClosesPartition {

@@ -25,7 +25,6 @@ func TestDrainOfOtherProducts(t *testing.T) {
 		readOnly = "/ingester/prepare-instance-ring-downscale"
 	)
 	for name, c := range map[string]struct{ target, section, drain, undo, next string }{
-		"tempo": {"ingester", "", "POST /shutdown", "", "can stop now; queries may miss data of ingester-0 during"},
 		"loki": {"ingester", "schema_config: {}", "POST /ingester/prepare_shutdown", "DELETE /ingester/prepare_shutdown",
 			"for 6m after its stop"},
 		"mimir": {"ingester", mimir, "POST " + readOnly + ", POST /ingester/prepare-shutdown",

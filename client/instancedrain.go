@@ -54,7 +54,7 @@ func (c *Client) PlanInstanceDrain(ctx context.Context, req InstanceDrainRequest
 	if err != nil {
 		return nil, err
 	}
-	d := &instanceDrain{client: c, h: h, undo: req.Undo, leave: req.Leave}
+	d := &instanceDrain{client: c, h: h, undo: req.Undo, leave: req.Leave, canBeForced: true}
 	action, step := DrainInstance, Step{ID: req.ID, Before: jobs.DescribeDrain(instance), After: "drained",
 		Skip: instance.Drained(), Undo: UndoDrain}
 	j := &plannedJob{jobs.Job{Lease: leases.Request(req.Lease), Instances: []string{req.ID}, Poll: d.poll}, d.checks}
@@ -110,6 +110,8 @@ type instanceDrain struct {
 	h      model.Handover
 	undo   bool
 	leave  bool
+	// canBeForced is true if a user can override a refusal, which the guard cannot.
+	canBeForced bool
 	// drained is the status at the end of the stages before the exit.
 	drained *jobs.Status
 }
@@ -120,7 +122,9 @@ func (d *instanceDrain) native() bool {
 }
 
 // exits reports whether the drain ends with [StageExit].
-func (d *instanceDrain) exits() bool { return !d.h.BecomesReadOnly() || (d.leave && !d.native()) }
+func (d *instanceDrain) exits() bool {
+	return !d.h.BecomesReadOnly() || d.h.GivesUpTokens || (d.leave && !d.native())
+}
 
 func (d *instanceDrain) effect() string {
 	exit, steps := jobs.ExitOf(&d.h), ""
@@ -155,7 +159,7 @@ func (d *instanceDrain) poll(ctx context.Context, run *jobs.Run, r *cluster.View
 		if s = d.drained; s == nil {
 			s, err = d.client.drainOnce(ctx, run, r, h)
 		}
-		if err == nil && s.Done {
+		if err == nil && s.Done && !h.GivesUpTokens { // a restart gives it tokens again
 			d.drained = s
 		}
 		return s, err
@@ -211,11 +215,20 @@ func (d *instanceDrain) checks(r *planViews, others []model.Lease) []Check {
 			checks = append(checks, Check{Name: "lease", Level: Refuse, ID: id, Text: describeLease(&l)})
 		}
 	}
+	if i, _ := of.Instance(id); d.undo && i != nil && i.ReadOnly && !i.CountsForWrite {
+		checks = append(checks, Check{Name: "writes", Level: Refuse, ID: id,
+			Text: "it cannot take writes now, so its keys would have one working replica less"})
+	}
 	if d.undo || d.h.ClosesPartition { // each change of a partition has its own checks
 		return checks
 	}
 	if gap := d.h.GapText(); gap != "" {
-		checks = append(checks, Check{Name: "queries", Level: Warn, ID: id, Text: gap})
+		check := Check{Name: "queries", Level: Warn, ID: id, Text: gap}
+		if cause := v.TokenDrainObstacle(of); cause != "" && d.canBeForced {
+			check.Level = Refuse
+			check.Text += ", because " + cause
+		}
+		checks = append(checks, check)
 	}
 	return append(checks, d.quorumCheck(v, of, others))
 }

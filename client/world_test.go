@@ -61,6 +61,7 @@ type member struct {
 type part struct {
 	state  partition.State
 	old    bool // queries no longer reach back to its last write
+	locked bool
 	owners []string
 }
 
@@ -116,7 +117,7 @@ func (w *world) snapshot() *model.Snapshot {
 			age = 24 * time.Hour
 		}
 		d.Instances[m.id] = ring.Instance{ID: m.id, Addr: fmt.Sprintf("10.0.0.%d:9095", n), Zone: m.zone, State: m.state,
-			Tokens: m.tokens, Timestamp: worldTime.Add(-age).Unix()}
+			Tokens: m.tokens, Timestamp: worldTime.Add(-age).Unix(), ReadOnly: m.readOnly}
 		if !m.silent && (!m.dead || m.late) {
 			p := w.process(m.id, w.role)
 			if m.full {
@@ -151,7 +152,7 @@ func (w *world) encodePartitions() []byte {
 			since = worldTime.Add(-48 * time.Hour)
 		}
 		d.Partitions[int32(n)] = partition.Partition{ID: int32(n), State: p.state, StateTimestamp: since.Unix(),
-			Tokens: []uint32{uint32(n+1) << 30}}
+			Tokens: []uint32{uint32(n+1) << 30}, StateChangeLocked: p.locked}
 		for _, id := range p.owners {
 			partition.AddOwner(d, id, int32(n), partition.OwnerActive, since)
 		}

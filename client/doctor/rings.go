@@ -56,6 +56,9 @@ func forgetOrExplain(v *model.Snapshot, of *model.Ring, i *model.Instance) strin
 }
 
 func forgettable(v *model.Snapshot, of *model.Ring, i *model.Instance) bool {
+	if i.State == "LEAVING" && !v.EntryNeededUntil(of, i.ID).IsZero() {
+		return false
+	}
 	return lost(v, of, i) && v.Judge(of, model.Hypothesis{Remove: []string{i.ID}, Leases: v.Probes().Leases}).OK()
 }
 
@@ -170,7 +173,7 @@ func usualTokens(of *model.Ring) (tokens, instances int) {
 func noTokens(p *diagnosis, r Rule, v *model.Snapshot, of *model.Ring) {
 	usual, _ := usualTokens(of)
 	each(p, r, v, of, func(i *model.Instance) (string, string) {
-		if usual == 0 || i.Tokens > 0 || i.State != "ACTIVE" {
+		if usual == 0 || i.Tokens > 0 || i.State != "ACTIVE" || i.ReadOnly {
 			return "", ""
 		}
 		return fmt.Sprintf("it is ACTIVE without tokens; others have %d", usual), model.Command("members", []string{of.Name}, "--tokens")

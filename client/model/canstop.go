@@ -27,6 +27,12 @@ type StopRequest struct {
 	Strict bool
 	// Uploads is that of a [Hypothesis].
 	Uploads bool
+	// MayNotReturn is true unless the caller knows that the instances only restart. It refuses ingesters that need a
+	// drain before they leave for good.
+	MayNotReturn bool
+	// Drained is true if the caller has seen that queries read all data of the ingesters from blocks, and makes them leave
+	// the ring before they stop.
+	Drained bool
 	// NoBatch saves the search for a smaller group after a no.
 	NoBatch bool
 }
@@ -36,7 +42,7 @@ type StopResult struct {
 	OK bool `json:"ok"`
 	// Asked are the instances of the request, sorted.
 	Asked []string `json:"asked"`
-	// Reasons lists what would fail, at most once for each ring and view; empty when OK.
+	// Reasons lists what would fail, at most once for each ring and view besides [ReasonNotDrained]; empty when OK.
 	Reasons []StopReason `json:"reasons,omitempty"`
 	// Assumptions are the settings that the result depends on and that the cluster did not confirm.
 	Assumptions []string `json:"assumptions,omitempty"`
@@ -161,6 +167,8 @@ type stopChecks struct {
 	leases            []Lease
 	exclusive, strict bool
 	uploads           bool
+	// mayNotReturn and drained are those of the request.
+	mayNotReturn, drained bool
 	// obstacles prevent every yes.
 	obstacles []StopReason
 	// probes are those of the view that was added last.
@@ -241,7 +249,7 @@ func (s *stopChecks) addComponents(v *Snapshot, req StopRequest, found set) {
 // newStopChecks finds the rings and the instances of a request.
 func newStopChecks(views []*Snapshot, req StopRequest) (*stopChecks, []string, error) {
 	out := &stopChecks{instances: map[string][]string{}, exclusive: req.Exclusive, strict: req.Strict,
-		uploads: req.Uploads}
+		uploads: req.Uploads, mayNotReturn: req.MayNotReturn, drained: req.Drained}
 	out.addLeases(req.Leases, req.OwnLease)
 	found := map[string]bool{}
 	var checked []*Ring
@@ -290,6 +298,16 @@ func newStopChecks(views []*Snapshot, req StopRequest) (*stopChecks, []string, e
 	return out, slices.Sorted(maps.Keys(found)), nil
 }
 
+// hypothesis returns the change that the stop of some of its instances is for a ring.
+func (s *stopChecks) hypothesis(r *Ring, ids []string) Hypothesis {
+	h := Hypothesis{Stop: ids, Uploads: s.uploads, Leases: s.leases}
+	if s.drained && r.spec().Ingesters != nil {
+		h.Remove = ids
+		h.drained = true
+	}
+	return h
+}
+
 // judge returns the reasons against stopping the instances together, and the limits. The views of the stopping nodes
 // are ignored if there are others: a node that is cut off from the cluster is often the one to restart.
 func (s *stopChecks) judge(ids []string) (reasons []StopReason, limits []Reason) {
@@ -309,7 +327,7 @@ func (s *stopChecks) judge(ids []string) (reasons []StopReason, limits []Reason)
 		if len(inRing) == 0 || (stops(c.from[i]) && seenByOthers[c.ring.Key]) {
 			continue
 		}
-		j := c.decide(Hypothesis{Stop: inRing, Uploads: s.uploads, Leases: s.leases})
+		j := c.decide(s.hypothesis(c.ring, inRing))
 		for _, limit := range j.Limits {
 			if !slices.ContainsFunc(limits, func(l Reason) bool { return l.Text == limit.Text }) {
 				limits = append(limits, limit)
@@ -321,6 +339,9 @@ func (s *stopChecks) judge(ids []string) (reasons []StopReason, limits []Reason)
 		if !j.OK() {
 			first := j.Reasons[0]
 			reasons = append(reasons, StopReason{c.from[i], c.ring.Name, first.String(), first.Code, first.If})
+		}
+		if reason, found := c.ring.undrained(inRing); found && s.mayNotReturn { // no wait for the first reason ends it
+			reasons = append(reasons, StopReason{c.from[i], c.ring.Name, reason.String(), reason.Code, reason.If})
 		}
 	}
 	for _, c := range s.components {

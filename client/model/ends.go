@@ -121,14 +121,18 @@ func (h Headline) Caveats() []string {
 	return []string{"the progress of " + enumerate(names, "and") + " is unknown, because no process shows it"}
 }
 
+// StalledUploads describes how the uploads of a process have stalled; "" if nothing shows that.
+func (p *Process) StalledUploads() string {
+	evidence, _ := p.progressOf(ringapi.WorkUploads)
+	return evidence
+}
+
 // stalledUploads returns what speaks against stopping instances whose uploads have stalled. If the disk of such an
 // instance ends with its pod, the stop is refused, because the upload at shutdown would fail too. Otherwise the stall
 // is only a limit: the data stays on the disk, and a restart with new credentials may be the cure.
 func (s *Snapshot) stalledUploads(r *Ring, ids []string) (reasons, limits []Reason) {
-	if !r.spec().TakesWrites || !slices.ContainsFunc(r.Instances, func(i Instance) bool {
-		evidence, _ := i.process.progressOf(ringapi.WorkUploads)
-		return evidence != ""
-	}) {
+	hasStalled := func(i Instance) bool { return i.process.StalledUploads() != "" }
+	if !r.spec().TakesWrites || !slices.ContainsFunc(r.Instances, hasStalled) {
 		return nil, nil
 	}
 	storage, losing := s.storageOf(r), false

@@ -50,6 +50,8 @@ type Handover struct {
 	Partitions      string `json:"partitions,omitempty"`
 	Partition       int32  `json:"partition,omitempty"`
 	ClosesPartition bool   `json:"closesPartition,omitempty"`
+	// GivesUpTokens is true if it has no read-only mode, and is drained by removing its tokens.
+	GivesUpTokens bool `json:"givesUpTokens,omitempty"`
 	// Gap is the time after its end in which queries may not find its data. They may miss it from the start of its
 	// shutdown, because it leaves the ring or stops answering before its upload is complete.
 	Gap Duration `json:"gapSeconds,omitempty"`
@@ -59,6 +61,8 @@ type Handover struct {
 	Stage HandoverStage `json:"stage"`
 	// Since is the start of a wait that the cluster does not record.
 	Since time.Time `json:"since,omitzero"`
+	// UploadAttempts counts the uploads that an instance without tokens had attempted at Since.
+	UploadAttempts float64 `json:"uploadAttempts,omitempty"`
 	// Asked is the time at which its stage was last claimed: the approval of a stop, the request for a shutdown or an
 	// undo, or the failure of a shutdown. No conflicting request follows within [ShutdownRetry].
 	Asked time.Time `json:"asked,omitzero"`
@@ -87,6 +91,7 @@ func (s *Snapshot) PlanHandovers(id string, final bool) (out []Handover) {
 		if final {
 			h.Stage = HandoverDraining
 			s.findPartition(&h)
+			h.GivesUpTokens = h.Partitions == "" && r.ingesters().TokenDrain != nil && s.TokenDrainObstacle(r) == ""
 			if h.Partitions != "" || h.BecomesReadOnly() { // the drain outlasts the gap
 				h.Gap = 0
 			}
@@ -102,6 +107,26 @@ func (s *Snapshot) PlanHandovers(id string, final bool) (out []Handover) {
 		}
 	}
 	return out
+}
+
+// TokenDrainObstacle returns the reason why the ingesters of a ring cannot be drained by removing their tokens,
+// although their product allows that; "" if there is none.
+func (s *Snapshot) TokenDrainObstacle(r *Ring) string {
+	rules := r.ingesters().TokenDrain
+	switch {
+	case rules == nil:
+		return ""
+	case r.Store != "" && s.Mode != Store:
+		return "its entry cannot be changed without --" + r.Store
+	case s.Mode == HTTP:
+		return "its entry cannot be changed with --http"
+	}
+	for _, condition := range rules.Unless {
+		if slices.ContainsFunc(s.Probes().running("querier"), func(p *Process) bool { return condition.Shown(p.Config) }) {
+			return "with " + condition.Path + ", queries skip an ingester that receives no writes"
+		}
+	}
+	return ""
 }
 
 // lacksSetting reports whether the configuration of an instance shows that its exit cannot be prepared.
@@ -127,6 +152,10 @@ func (s *Snapshot) DrainTime(h *Handover) time.Duration {
 	if h.Partitions != "" {
 		return max(lookback, newBlock)
 	}
+	if h.GivesUpTokens {
+		visible, _ := product.Named(h.Product).Ring(h.Ring).Exit.Visible.In(s.Probes().configs()...)
+		return visible
+	}
 	if r, ok := s.Ring(h.Ring); ok && h.BecomesReadOnly() {
 		return s.RecentData(r)
 	}
@@ -147,6 +176,9 @@ func (s *Snapshot) findPartition(h *Handover) {
 
 // BecomesReadOnly reports whether the instance is drained by taking its writes away.
 func (h *Handover) BecomesReadOnly() bool {
+	if h.GivesUpTokens {
+		return true
+	}
 	described := product.Named(h.Product)
 	rules := described.Ring(h.Ring).Ingesters
 	return h.Final && h.Partitions == "" && rules != nil && (described.Native || rules.ReadOnly != "")

@@ -23,6 +23,9 @@ type Hypothesis struct {
 	Add, ReplicationFactor, Tokens int
 	// Leases are those of other callers, who may stop their instances at any moment.
 	Leases []Lease
+
+	// drained is true if the instances of Stop have no copy that queries need.
+	drained bool
 }
 
 // mayRepair reports whether the change may be the cure of an outage. Only the failures that such a change adds speak
@@ -275,7 +278,7 @@ func (j *judge) attempts(h *Hypothesis, bases []attempt) iter.Seq[attempt] {
 // failures returns the failures of an attempt that speak against a change.
 func (j *judge) failures(h *Hypothesis, a attempt) []failure {
 	failures := j.allFailures(a.after)
-	if len(h.Stop) > 0 {
+	if len(h.Stop) > 0 && !h.drained {
 		failures = append(failures, a.after.missingCopies(j.absent)...)
 	}
 	var before []failure

@@ -3,6 +3,7 @@ package model
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/ringctl/ringctl/internal/cluster/product"
 )
@@ -36,6 +37,9 @@ func (j *judge) limits(h *Hypothesis, bases []attempt, pauses bool) (out []Reaso
 	}
 	for _, a := range bases {
 		placed := a.after.placed.Writable()
+		if readOnly := r.idsWhere(func(i *Instance) bool { return i.ReadOnly }); len(readOnly) > 0 {
+			placed = placed.Without(readOnly...) // those that have given up their tokens have no flag in their entry
+		}
 		cfg, places, unit := placed.Config(), len(placed.Instances()), "instance"
 		if cfg.ZoneAwareness && !slices.Contains(placed.Zones(), "") {
 			places, unit = len(placed.Zones()), "zone"
@@ -81,6 +85,52 @@ func (r *Ring) Limits() (out []Reason) {
 		}
 	}
 	return out
+}
+
+// costNeedingDrain returns the cost that a healthy ring has while an undrained ingester is out of it.
+func (r *Ring) costNeedingDrain() (product.Cost, bool) {
+	own := r.known().OwnRing(r.Key)
+	if own == nil || r.Unused || r.Kind != KindQuorum {
+		return product.Cost{}, false
+	}
+	i := slices.IndexFunc(own.Costs, func(c product.Cost) bool { return c.NeedsDrain })
+	if i < 0 {
+		return product.Cost{}, false
+	}
+	return own.Costs[i], true
+}
+
+// undrained returns the reason against a stop after which ingesters may not return, if they would leave the ring with
+// copies that queries need. For a restart, the same cost is only a limit: it ends when they are back, and refusing it
+// would also refuse the rollout that changes the setting.
+func (r *Ring) undrained(ids []string) (Reason, bool) {
+	cost, found := r.costNeedingDrain()
+	if !found {
+		return Reason{}, false
+	}
+	if shown, responded := r.shows(cost); responded && !shown {
+		return Reason{}, false
+	}
+	return Reason{Code: ReasonNotDrained, Text: cost.Effect,
+		Remedy: "to remove it for good, run " + Command("drain", ids[:1]) + "; for a restart, add --restart"}, true
+}
+
+// EntryNeededUntil returns the time until which queries need the entry of a failed ingester; zero if they do not. While
+// the entry counts as the one failure that a query tolerates, the query waits for all other ingesters. Without the
+// entry, it may skip the only one that has a trace with two copies.
+func (s *Snapshot) EntryNeededUntil(r *Ring, id string) time.Time {
+	i, isInRing := r.Instance(id)
+	_, needsDrain := r.costNeedingDrain()
+	if !isInRing || !needsDrain || !s.keepsOwnCopies(r) || i.Tokens == 0 {
+		return time.Time{}
+	}
+	if r.Read == nil || !r.Read.OK { // failed queries are worse than incomplete ones
+		return time.Time{}
+	}
+	if end := i.Heartbeat.Add(s.RecentData(r)); end.After(s.At) {
+		return end
+	}
+	return time.Time{}
 }
 
 // shows reports whether a process of the ring has a cost, and whether any has shown the setting that decides.

@@ -15,6 +15,8 @@ const (
 	ReasonReadQuorum ReasonCode = "read-quorum-lost"
 	// ReasonMissingCopies means that queries keep their quorum, but miss recent data.
 	ReasonMissingCopies ReasonCode = "copies-missing"
+	// ReasonNotDrained means that queries would miss recent data if an instance did not return, because it is not drained.
+	ReasonNotDrained ReasonCode = "not-drained"
 	// ReasonDataLost means that a stop destroys the recent data of an instance; see [Snapshot.DataLoss].
 	ReasonDataLost ReasonCode = "data-lost"
 	// ReasonNoActivePartition means that no partition takes writes.

@@ -62,11 +62,15 @@ func (s *Snapshot) fillRing(r *Ring, d *ring.Desc, p ringSettings, nodes *nodeIn
 	if !p.timeoutFrom.Known() {
 		judge.longest = product.Named(r.Product).LongestTimeout(r.Key)
 	}
+	drainsByTokens := r.ingesters().TokenDrain != nil
 	for _, id := range ids {
 		i := keyspace.WithReadOnlyFlag(d.Instances[id])
 		if i.State == ring.Left {
 			r.Tombstones = append(r.Tombstones, TombstoneOf(id, &i))
 			continue
+		}
+		if drainsByTokens && i.State == ring.Active && len(i.Tokens) == 0 {
+			i.ReadOnly = true
 		}
 		r.Instances = append(r.Instances, judge.judge(id, &i))
 	}

@@ -32,7 +32,7 @@ jobs:
           ringctl doctor --fail-on critical
 
       - name: may the zone stop?
-        run: ringctl can-stop --ring ingester --zone "$ZONE" -o json
+        run: ringctl can-stop --ring ingester --zone "$ZONE" --restart -o json
 
       - name: restart it
         run: |

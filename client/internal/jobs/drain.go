@@ -22,11 +22,15 @@ type InstanceDrain struct {
 	Undo        bool
 	// Since is set by the first poll that finds the instance read-only, if the product does not record that time.
 	Since time.Time
+	// Attempts counts the uploads that an ingester without tokens had attempted at Since. Another one moves Since.
+	Attempts float64
 }
 
 // Poll is the [Job.Poll] of the drain.
 func (d *InstanceDrain) Poll(ctx context.Context, run *Run, r *cluster.Views) (*Status, error) {
 	switch {
+	case d.ingesters().TokenDrain != nil:
+		return d.pollTokens(ctx, run, r)
 	case !d.Native():
 		return d.pollProduct(ctx, run, r)
 	case d.Undo:

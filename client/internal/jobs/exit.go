@@ -123,6 +123,7 @@ func (run *Run) Leave(ctx context.Context, r *cluster.Views, h *model.Handover,
 		u.State[0] = stop.NeedsRestart(*h) // an earlier run has shut it down
 	}
 	refused := false
+	givesUpTokens := h.GivesUpTokens
 	step, _ := stop.Run(&u, nil, func(step stop.Step) stop.Result {
 		result := stop.Result{Step: step}
 		switch h := &result.Handover; {
@@ -134,8 +135,10 @@ func (run *Run) Leave(ctx context.Context, r *cluster.Views, h *model.Handover,
 				result.Done, result.Waits = drained.Done, drained.Next
 			}
 		case step.Action == stop.Hold:
-			run.judgeStop(s, r, model.StopRequest{IDs: []string{s.ID}, Uploads: true})
-			result.Done, result.Waits, refused = s.CanStop, s.Next, !s.CanStop
+			run.judgeStop(s, r, model.StopRequest{IDs: []string{s.ID}, Uploads: true, Drained: givesUpTokens})
+			result.Done = s.CanStop
+			result.Waits = s.Next
+			refused = !s.CanStop && !givesUpTokens // another run would have to repeat the whole wait
 		case step.Action == stop.Inspect:
 			result.Waits, err = Inspect(ctx, run.Cluster.Net, r, h)
 			result.Done = err == nil && result.Waits == ""

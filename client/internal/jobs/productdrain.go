@@ -87,12 +87,15 @@ func (d *InstanceDrain) PollReadOnly(ctx context.Context, run *Run, r *cluster.V
 
 // window returns the time in which only the ingester has new data.
 func (d *InstanceDrain) window(r *cluster.Views) time.Duration {
-	var configs []product.Config
+	window, _ := d.ingesters().RecentData.In(configsOf(r)...)
+	return window
+}
+
+func configsOf(r *cluster.Views) (configs []product.Config) {
 	for _, p := range r.Probes().Processes {
 		configs = append(configs, p.Config)
 	}
-	window, _ := d.ingesters().RecentData.In(configs...)
-	return window
+	return configs
 }
 
 func (d *InstanceDrain) callProduct(ctx context.Context, run *Run, r *cluster.Views) error {

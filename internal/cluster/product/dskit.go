@@ -39,6 +39,9 @@ func staysInactive(lifecycler string, more ...Condition) []Condition {
 
 // unregistering returns the cost of an ingester that leaves the ring while it restarts. A query does not wait for the
 // slowest ingester. In the smaller ring it can skip the only other one that has data with two copies.
+//
+// The distributors of Loki, Mimir, Cortex and Pyroscope complete the third write after they have responded
+// (pkg/distributor/distributor.go of each), so their data has only two copies after a failure.
 func unregistering(lifecycler, data, moreRemedy string) Cost {
 	setting := lifecycler + ".unregister_on_shutdown"
 	return Cost{

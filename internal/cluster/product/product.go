@@ -194,6 +194,22 @@ type Ingesters struct {
 	// ReadOnly and Writable are the requests that stop and resume the writes of one instance. Each is a method and
 	// a path, or "".
 	ReadOnly, Writable string
+	// TokenDrain is set for ingesters without such requests, whose writes stop when their entry loses its tokens.
+	TokenDrain *TokenDrain
+}
+
+// TokenDrain describes an ingester whose heartbeats keep the tokens that its entry has in the ring, and that queries
+// call even if it has none.
+type TokenDrain struct {
+	// Flush is the request that makes it upload all its data, and keeps it running.
+	Flush string
+	// Attempts are the counters of its successful and its failed uploads, and Queue is the gauge of those that wait.
+	Attempts []Series
+	Queue    Series
+	// Unless has the conditions of which each makes queries choose ingesters by their tokens.
+	Unless []Condition
+	// Source cites the files of the product.
+	Source string
 }
 
 // Cost is an effect of a stop that no choice of instances avoids.
@@ -203,6 +219,9 @@ type Cost struct {
 	// Runs limits it to the processes with this component.
 	Runs           string
 	Effect, Remedy string
+	// NeedsDrain is true if even a healthy cluster has this cost, from the stop until the instance returns. Only a drain
+	// avoids it for an instance that does not return.
+	NeedsDrain bool
 }
 
 // Partitions describes a partition ring.

@@ -125,6 +125,9 @@ func (r *Ring) settings() (paths []string) {
 	if i := r.Ingesters; i != nil {
 		paths, waits = append(paths, i.ExtendWrites), append(waits, i.RecentData)
 		conditions = append(conditions, i.StaysInactive...)
+		if i.TokenDrain != nil {
+			conditions = append(conditions, i.TokenDrain.Unless...)
+		}
 	}
 	if s := r.Storage; s != nil {
 		paths, conditions = append(paths, s.Folder), append(conditions, s.Flushes...)

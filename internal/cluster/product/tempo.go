@@ -14,6 +14,14 @@ var tempoLookback = Wait{Longest: []Term{
 	{Path: "query_frontend.search.query_backend_after"}, {Path: "query_frontend.metrics.query_backend_after"},
 }}
 
+// tempoUnregistering returns the cost of an ingester that leaves the ring. Tempo's distributor cancels the third write
+// when two have succeeded (modules/distributor/distributor.go), so some traces always have only two copies.
+func tempoUnregistering() Cost {
+	cost := unregistering("ingester.lifecycler", "traces", andNoExtension)
+	cost.NeedsDrain = true
+	return cost
+}
+
 // tempo describes Grafana Tempo 2 and 3. Its sources are in github.com/grafana/tempo.
 var tempo = Product{
 	Name: "tempo", Title: "Tempo", Mark: "metrics_generator", Load: tempoLoad, Signs: tempoSigns,
@@ -59,6 +67,17 @@ var tempo = Product{
 					{Path: "ingester.max_block_duration", Default: 30 * time.Minute},
 					{Path: tempoPoll.Path, Times: 2, Default: 5 * time.Minute},
 				}},
+				TokenDrain: &TokenDrain{
+					Flush: "POST /flush", Queue: series("tempo_ingester_flush_queue_length"),
+					Attempts: []Series{
+						series("tempo_ingester_blocks_flushed_total"), series("tempo_ingester_failed_flushes_total"),
+					},
+					Unless: []Condition{
+						{Path: "querier.query_relevant_ingesters", Is: true},
+						{Path: "querier.shuffle_sharding_ingesters_enabled", Is: true},
+					},
+					Source: "modules/ingester/flush.go, modules/querier/querier.go, and ring/lifecycler.go of dskit",
+				},
 			},
 			Exit: &Exit{
 				Shutdown: "POST /shutdown", Finished: serviceEnded,
@@ -71,7 +90,7 @@ var tempo = Product{
 				Source: "modules/ingester/flush.go, cmd/tempo/app/app.go",
 			},
 			Costs: []Cost{
-				unregistering("ingester.lifecycler", "traces", andNoExtension),
+				tempoUnregistering(),
 				{
 					Effect: "a killed ingester returns without the traces that it received in its last seconds, " +
 						"and lookups can miss them",

@@ -62,8 +62,8 @@ func TestPreview(t *testing.T) {
 	}
 	for replicas, want := range map[int]string{
 		Upgrade: "4 at 0, 3 at 15, 2 at 30, 1 at 45, 0 at 60, Helm 1h54m",
-		3:       "4 at 0, 3 at 15, Helm 46m",
-		2:       "4 at 0, 3 at 15, ingester-2: new data would have fewer copies",
+		3:       "4 at 15, 3 at 15, Helm 23m",
+		2:       "4 at 15, 3 at 15, ingester-2: new data would have fewer copies",
 	} {
 		p, err := Preview(t.Context(), w, []*model.Snapshot{w.snapshot()}, map[string]int{"ingester": replicas})
 		w.must(err)

@@ -43,9 +43,10 @@ func newDrainInstanceCommand(f *cli.Factory) *cobra.Command {
 		Long: `Run the product's scale-down procedure until an instance can be stopped permanently. You can interrupt the
 command and repeat it. To cancel a drain, use --undo.
 
-If the product has read-only ingesters, ringctl makes the ingester read-only and waits until queries read its data
-from blocks. Otherwise ringctl tells the ingester to upload its data and leave the ring. On Mimir and Cortex,
---leave adds this upload after the wait. For a live-store, ringctl drains the whole partition, with all its owners.
+ringctl makes an ingester read-only, and waits until queries read its data from blocks. On Tempo 2, it does so by
+removing the ingester's tokens, and then tells the ingester to leave the ring. On Mimir and Cortex, --leave adds that
+last step. A Loki ingester uploads its data and leaves at once. For a live-store, ringctl drains the whole partition,
+with all its owners.
 
 A Tempo 2, Loki or Cortex ingester that has left the ring serves nothing until it restarts, and --undo cannot change
 that. The command waits until the ingester's upload is confirmed, which takes up to 18 minutes on Loki.

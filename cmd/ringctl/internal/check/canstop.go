@@ -26,6 +26,7 @@ type canStopOptions struct {
 	lease         client.LeaseRequest
 	hold, release bool
 	renew         bool
+	restart       bool
 	wait          time.Duration
 	view          *model.Snapshot // in which the names were found
 }
@@ -46,6 +47,9 @@ Some product settings let queries miss data during any stop. ringctl then allows
 says what to change. With --strict, it refuses such a stop. If the remaining instances would exceed a limit, ringctl
 only warns, even with --strict.
 
+With default settings, Tempo 2 misses traces for up to 40 minutes after an ingester has left for good. So ringctl
+allows that stop only for a restart: add --restart or --hold. To remove the ingester, use ringctl drain.
+
 With --wait, ringctl checks again until the stop is allowed. If that time passes first, it exits with 7.
 
 The result is valid at this moment only. With --hold, an allowed stop takes a lease: other callers count the
@@ -62,6 +66,7 @@ lease then gets the new duration, and remains even if the stop is refused.`,
 		ValidArgsFunction: f.CompleteMembers,
 		RunE: func(c *cobra.Command, args []string) error {
 			o.hold = c.Flags().Changed("hold")
+			o.MayNotReturn = !o.restart && !o.hold
 			return o.run(c.Context(), args)
 		},
 	}
@@ -69,6 +74,7 @@ lease then gets the new duration, and remains even if the stop is refused.`,
 	c.Flags().StringSliceVar(&o.Zones, "zone", nil, "all instances in these `zones`, of every ring unless one is named")
 	c.Flags().IntVar(&o.Max, "max", 0, "stop at most this many instances together")
 	cli.AddStrictFlag(c, &o.Strict)
+	c.Flags().BoolVar(&o.restart, "restart", false, "the instances will return, so they need no drain (implied by --hold)")
 	c.Flags().Var(cli.DurationValue(&o.lease.Duration, 0), "hold", "if the stop is allowed, hold a lease for this long")
 	c.Flags().Var(cli.DurationValue(&o.wait, 0), "wait", "if the stop is refused, keep checking for this long")
 	c.Flags().StringVar(&o.lease.Reason, "reason", "", "reason for the lease, which other callers see")
@@ -82,7 +88,7 @@ lease then gets the new duration, and remains even if the stop is refused.`,
 		cli.Requires("reason renew", "hold"),
 		cli.Requires("holder", "hold release"),
 		cli.UnusedWith("hold max", "release"),
-		cli.UnusedWith("strict wait", "release"),
+		cli.UnusedWith("strict wait restart", "release"),
 		cli.Unused("kafka-config"))
 }
 
@@ -122,7 +128,7 @@ func (o *canStopOptions) run(ctx context.Context, args []string) error {
 	}
 	refusal := &model.Error{Code: model.CodeNo, Err: errors.New(document.StopSummary(result)),
 		Hint: cmp.Or(uploadHint(result), o.renewHint(result))}
-	if o.wait > 0 {
+	if o.wait > 0 && !needsDrain(result) {
 		refusal.Code = model.CodeTimeout
 		refusal.Err = fmt.Errorf("timed out after %s: %w", humanize.Duration(o.wait), refusal.Err)
 	}
@@ -148,6 +154,9 @@ func (o *canStopOptions) awaitYes(ctx context.Context) (*model.StopResult, error
 	for {
 		result, err := o.decide(ctx, cl)
 		isRefused := err == nil && !result.OK
+		if isRefused && needsDrain(result) {
+			return result, nil
+		}
 		left := time.Until(deadline)
 		if left <= 0 || (!isRefused && model.CodeOf(err) != model.CodeNoView) {
 			return result, err
@@ -160,6 +169,11 @@ func (o *canStopOptions) awaitYes(ctx context.Context) (*model.StopResult, error
 			return nil, err
 		}
 	}
+}
+
+// needsDrain reports whether a refusal is one that no wait ends.
+func needsDrain(refusal *model.StopResult) bool {
+	return slices.ContainsFunc(refusal.Reasons, func(r model.StopReason) bool { return r.Code == model.ReasonNotDrained })
 }
 
 // renewHint names --renew to a holder whose own lease is on the same instances.
