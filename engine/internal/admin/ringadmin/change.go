@@ -34,7 +34,7 @@ func (c *Console) authorize(r *http.Request) (string, error) {
 		c.log.WarnContext(r.Context(), "refused to authorize a ring change", "path", r.URL.Path, "remote", r.RemoteAddr, "err", err)
 		return "", err
 	}
-	return actor, nil
+	return withStatedName(r, actor), nil
 }
 
 // perform makes an authorized change and records the result. It refuses changes that cannot be recorded.

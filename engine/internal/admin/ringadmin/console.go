@@ -83,7 +83,7 @@ type Config struct {
 	Outlooks func(context.Context, *model.Snapshot) *client.Outlooks
 	// OpenClient returns a client that starts at this process. It checks and makes all changes of rings.
 	OpenClient func(client.Host) (*client.Client, error)
-	// Changed is called after each change of a ring. It may be nil.
+	// Changed is called after each change of a ring, and each that [Console.Audit] has made. It may be nil.
 	Changed func(ringapi.Audit)
 	// ForgetDisks records that disks will not return. It is nil in a process that keeps no records of disks.
 	ForgetDisks func(context.Context, ringapi.ForgetDisks) error

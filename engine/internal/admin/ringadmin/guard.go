@@ -1,13 +1,16 @@
 package ringadmin
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"log/slog"
 	"net/http"
 	"net/netip"
 	"slices"
+	"strings"
 
+	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
 
@@ -28,7 +31,24 @@ func (c *Console) AuthorizeOperator(r *http.Request) (actor string, err error) {
 		return "", &ringapi.Error{Code: ringapi.CodeDenied, Message: "only an operator may do this: set " +
 			"ring_admin.token_file, or send the request over loopback, without a tenant and a proxy"}
 	}
-	return "local", c.auth.sameSite(r)
+	return withStatedName(r, "local"), c.auth.sameSite(r)
+}
+
+const (
+	// actorHeader lets a caller state its name, because one token may serve many people and jobs.
+	actorHeader = "X-Ringctl-Actor"
+	// maxStatedName bounds the characters of that name.
+	maxStatedName = 100
+)
+
+// withStatedName returns an actor such as "deploy-17 (token)". The credential always stays at the end, because anyone
+// who has it can state any name.
+func withStatedName(r *http.Request, credential string) string {
+	name := []rune(model.Printable(r.Header.Get(actorHeader)))
+	if len(name) == 0 {
+		return credential
+	}
+	return string(name[:min(len(name), maxStatedName)]) + " (" + credential + ")"
 }
 
 // Audit makes an authorized change outside of the rings and records its result, which change may add to rec. It refuses a
@@ -44,6 +64,9 @@ func (c *Console) Audit(ctx context.Context, rec ringapi.Audit, change func(rec 
 	}
 	c.log.Log(ctx, level, "administrative change", "action", rec.Action, "subject", rec.Subject, "actor", rec.Actor,
 		"remote", rec.Remote, "reason", rec.Reason, "after", rec.After, "err", rec.Error)
+	if err == nil && c.cfg.Changed != nil {
+		c.cfg.Changed(withChangeInReason(rec))
+	}
 	if c.audit.path == "" {
 		return err
 	}
@@ -55,4 +78,13 @@ func (c *Console) Audit(ctx context.Context, rec ringapi.Audit, change func(rec 
 		c.log.ErrorContext(ctx, "failed to record the change", "action", rec.Action, "err", failed)
 	}
 	return err
+}
+
+// withChangeInReason adds what was set, or else what was removed, to the reason of a record. The journal keeps only the
+// reason, and none of its snapshots shows a change outside of the rings.
+func withChangeInReason(rec ringapi.Audit) ringapi.Audit {
+	if change := cmp.Or(rec.After, rec.Before); change != "" {
+		rec.Reason = strings.TrimSpace(rec.Reason + " (" + change + ")")
+	}
+	return rec
 }

@@ -98,11 +98,18 @@ func (j *judgement) describe(req *http.Request, key string, unused bool, writePa
 		return
 	}
 	j.Facts = append(j.picture.Missing(), j.picture.CopiesFact())
+	if copies := &j.Facts[len(j.Facts)-1]; j.HeartbeatsOnly && copies.Verdict == model.OK {
+		*copies = tracks.Fact{Verdict: model.Unknown, Text: "How many copies are healthy is not known yet"}
+	}
 	if !j.HeartbeatsOnly || (known && margin < 0) {
 		j.Facts = append(j.Facts, j.picture.MarginFact())
 	}
 	j.Lookup = lookup{Trace: strings.TrimSpace(req.URL.Query().Get("trace")), Tenant: req.URL.Query().Get("tenant")}
 	j.Drawing = draw(j.picture, j.find(key, writePath))
+	if j.HeartbeatsOnly {
+		j.Drawing.Label = "the copies of the keys, by heartbeats alone"
+		j.Drawing.Big = "?"
+	}
 }
 
 // find returns the place of the trace of the form, and describes it.
@@ -166,9 +173,23 @@ func (c *Console) outlooks(ctx context.Context, j *judgement) *client.Outlooks {
 	return c.cfg.Outlooks(ctx, j.snapshot)
 }
 
+// health returns the health to show. A process that hangs has a fresh heartbeat for up to a minute, so a heartbeat
+// alone never makes an instance healthy on a page.
+func (j *judgement) health(h model.Health) model.Health {
+	if j.HeartbeatsOnly && h == model.Healthy {
+		return unchecked
+	}
+	return h
+}
+
+// unchecked is the health of an instance with a fresh heartbeat whose process was not asked.
+const unchecked model.Health = "not checked"
+
 // healthClass returns the class of the pill for a health.
 func healthClass(h model.Health) string {
 	switch h {
+	case unchecked:
+		return ""
 	case model.Healthy:
 		return "ok"
 	case model.Future, model.HealthUnknown, model.CatchingUp:

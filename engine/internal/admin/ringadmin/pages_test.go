@@ -291,5 +291,9 @@ func TestPagesUseTheReadingOfTheCluster(t *testing.T) {
 	s.editRing(key, func(d *ring.Desc) {
 		d.Instances["new"] = ring.Instance{ID: "new", Zone: "a", Timestamp: s.now.Unix(), Tokens: []uint32{7}}
 	})
-	check("/ingester/ring", "judged by heartbeats alone", "4 of 4")
+	check("/ingester/ring", "judged by heartbeats alone", "4 of 4", "How many copies are healthy is not known yet")
+	body := s.get("/ingester/ring", "text/html").Body.String()
+	if strings.Contains(body, `<li class="OK"`) || strings.Contains(body, `class="pill ok"`) {
+		t.Errorf("got something green from heartbeats alone:\n%s", body[strings.Index(body, "<main>"):])
+	}
 }

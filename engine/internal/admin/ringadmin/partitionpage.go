@@ -63,7 +63,7 @@ func (c *Console) partitionPage(w http.ResponseWriter, req *http.Request, r *Par
 			continue
 		}
 		data.Healthy, data.Owners = data.Healthy+part.HealthyOwners, data.Owners+len(part.Owners)
-		row := newPartitionRow(p, part, data.Zones, data.ShowTokens)
+		row := j.partitionRow(p, part, data.Zones, data.ShowTokens)
 		row.CanLose, row.Changes = j.canLose(judged, part), changesOf(part, relative(data.Root, j.ForgetPath))
 		row.Next, _ = outlooks.Of(j.snapshot, judged, part).Describe(data.Now)
 		data.Rows = append(data.Rows, row)
@@ -117,7 +117,8 @@ func changesOf(p *model.Partition, ownersPage string) (links []changeLink) {
 	return links
 }
 
-func newPartitionRow(p ringapi.Partition, judged *model.Partition, zones []string, tokens bool) partitionRow {
+func (j *judgement) partitionRow(p ringapi.Partition, judged *model.Partition, zones []string,
+	tokens bool) partitionRow {
 	row := partitionRow{Partition: p, Judged: judged}
 	if p.State == "ACTIVE" {
 		row.Class = "ok"
@@ -129,7 +130,7 @@ func newPartitionRow(p ringapi.Partition, judged *model.Partition, zones []strin
 	for _, o := range p.Owners {
 		cell := ownerCell{Owner: o, Judged: model.NoInstance}
 		if n := slices.IndexFunc(judged.Owners, func(j model.Owner) bool { return j.ID == model.Printable(o.ID) }); n >= 0 {
-			cell.Judged = judged.Owners[n].Health
+			cell.Judged = j.health(judged.Owners[n].Health)
 		}
 		cell.Class = healthClass(cell.Judged)
 		z := slices.Index(zones, o.Zone)

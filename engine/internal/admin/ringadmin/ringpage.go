@@ -15,6 +15,7 @@ type ringRow struct {
 	ringapi.Instance
 	// Judged has its health and its ownership as ringctl shows them.
 	Judged     *model.Instance
+	Health     model.Health
 	Hue, Class string
 }
 
@@ -64,7 +65,8 @@ func (c *Console) ringPage(w http.ResponseWriter, req *http.Request, r *Ring) {
 			continue
 		}
 		row := ringRow{Instance: i, Judged: &judged.Instances[n]}
-		row.Class = healthClass(row.Judged.Health)
+		row.Health = j.health(row.Judged.Health)
+		row.Class = healthClass(row.Health)
 		if j.picture != nil {
 			row.Hue = hueOf(j.picture, n)
 		}
