@@ -80,16 +80,46 @@ func (c *Client) recordOperation(ctx context.Context, p *Plan, o ApplyOptions) (
 			op.IDs = append(op.IDs, id)
 		}
 	}
-	failure = "ringctl reaches no gossip port"
-	addrs := slices.DeleteFunc(slices.Clone(p.journals), func(addr string) bool { return addr == "" })
-	for _, addr := range addrs[:min(len(addrs), maxRecorders)] {
-		_, err := c.net.CallNode(context.WithoutCancel(ctx), addr, ringapi.NodeRequest{Operation: &op})
-		if err == nil {
-			return ""
-		}
-		failure = err.Error()
+	if err := c.sendOperation(ctx, p.journals, &op); err != nil {
+		return err.Error()
 	}
-	return failure
+	return ""
+}
+
+// Operation is something that a caller has done to a cluster without [Client.Apply], such as a rollout.
+type Operation struct {
+	// Action is a word such as "rollout". Ring and IDs name what it concerns, and may be empty.
+	Action, Ring string
+	IDs          []string
+	// Actor is USER@HOST if it is empty.
+	Actor, Reason string
+}
+
+// Record adds an operation to the journal of a tempod cluster. It does nothing in a cluster without a journal.
+func (c *Client) Record(ctx context.Context, op Operation) error {
+	s, err := c.Snapshot(ctx) // the processes may have restarted at other addresses
+	if err != nil {
+		return err
+	}
+	keepers := journalAddrs(s.Probes())
+	if len(keepers) == 0 {
+		return nil
+	}
+	return c.sendOperation(ctx, keepers, &ringapi.Operation{Nonce: rand.Text(), Action: op.Action, Ring: op.Ring,
+		IDs: op.IDs, Act: ringapi.Act{Actor: cmp.Or(op.Actor, localUser()), Reason: op.Reason}})
+}
+
+// sendOperation passes an operation to the first process that takes it, of those at some gossip addresses.
+func (c *Client) sendOperation(ctx context.Context, keepers []string, op *ringapi.Operation) error {
+	err := errors.New("ringctl reaches no gossip port")
+	addrs := slices.DeleteFunc(slices.Clone(keepers), func(addr string) bool { return addr == "" })
+	for _, addr := range addrs[:min(len(addrs), maxRecorders)] {
+		_, err = c.net.CallNode(context.WithoutCancel(ctx), addr, ringapi.NodeRequest{Operation: op})
+		if err == nil {
+			return nil
+		}
+	}
+	return err
 }
 
 // journalAddrs returns the gossip addresses of the processes that keep a journal, or "" for a process without one.

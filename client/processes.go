@@ -7,6 +7,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/internal/transport"
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/cluster/product"
 )
 
 // ProcessStatus is a process with the figures from its metrics. A figure is zero if the metrics lack it.
@@ -25,7 +26,16 @@ type ProcessStatus struct {
 	// DiskUsedBytes and DiskSizeBytes describe the fullest file system that it writes to. Only tempod reports them.
 	DiskUsedBytes int64 `json:"diskUsedBytes,omitempty"`
 	DiskSizeBytes int64 `json:"diskSizeBytes,omitempty"`
+	// Requests are its counters at the time ReadAt. Two readings give their rates.
+	Requests Requests  `json:"-"`
+	ReadAt   time.Time `json:"-"`
 }
+
+// figuresTimeout keeps a process that hangs from holding up the figures of the others.
+const figuresTimeout = 3 * time.Second
+
+// figureMetrics are the starts of the names of the metrics with the figures of a process.
+var figureMetrics = []string{"process_", "go_sched_gomaxprocs_threads", "go_gc_gomemlimit_bytes", "tempod_disk_"}
 
 // Processes lists the processes of a snapshot, and reads the metrics of each once.
 func (c *Client) Processes(ctx context.Context, s *model.Snapshot) []ProcessStatus {
@@ -34,9 +44,13 @@ func (c *Client) Processes(ctx context.Context, s *model.Snapshot) []ProcessStat
 		if p.Process == nil || p.Process.URL == "" {
 			return status
 		}
-		read, _ := c.net.Metrics(ctx, []string{p.Process.URL}) // HasMetrics shows a failure
-		if len(read) > 0 {
-			status.setFigures(read[0])
+		ctx, cancel := context.WithTimeout(ctx, figuresTimeout)
+		defer cancel()
+		wanted := append(requestMetrics(product.Named(p.Process.Product)), figureMetrics...)
+		if read, err := c.net.SomeMetrics(ctx, p.Process.URL, wanted); err == nil { // HasMetrics shows a failure
+			status.setFigures(read)
+			status.Requests = requestsOf(read, p.Process)
+			status.ReadAt = c.cfg.Now()
 		}
 		return status
 	})

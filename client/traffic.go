@@ -23,9 +23,8 @@ func (c *Client) Traffic(ctx context.Context, urls []string) (Traffic, error) {
 		return t, err // a partial sum would look like a drop of the traffic
 	}
 	for _, m := range all {
-		t.Spans += m.Sum("tempo_receiver_accepted_spans")
-		// Each counter lacks some refusals, and they overlap.
-		t.Refused += max(m.Sum("tempo_receiver_refused_spans"), m.Sum("tempo_discarded_spans_total"))
+		t.Spans += m.Sum(acceptedSpans)
+		t.Refused += refusedSpansIn(m)
 		for _, s := range m.Series("tempo_distributor_push_duration_seconds") {
 			t.Writes += s.Count
 			t.Seconds += s.Sum

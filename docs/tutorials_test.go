@@ -100,7 +100,7 @@ func readings(pages map[string]string) map[string]reading {
 		"tutorials/tempod.md": {ownTest: true},
 		"tutorials/your-cluster.md": {before: ownCluster, phrases: []string{
 			"using context prod", "ingester OK 3/3 3 ACTIVE - ok +1 ok +1", "every quorum remains without ingester-0",
-			"replication factor 3 (cluster)", "would fail without ingester-0, ingester-1",
+			"would fail without ingester-0, ingester-1",
 			"no: not safe to stop together; safe to stop: ingester-0", "true in",
 		}},
 		"recipes/backup.md": {ownTest: true, before: oneTrace},

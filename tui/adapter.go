@@ -11,7 +11,6 @@ import (
 
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/cluster/product"
 	"github.com/ringctl/ringctl/tui/screen"
 	"github.com/ringctl/ringctl/tui/viewmodel"
 )
@@ -23,11 +22,6 @@ func NewSource(c *client.Client, about About, examine func(views []*model.Snapsh
 	source.about.details, source.about.journal = source, source
 	return source
 }
-
-// maxDistributors is the number of distributors above which their metrics are not read.
-const maxDistributors = 50
-
-var errNoDistributors = errors.New("no distributors to read metrics from")
 
 // liveSource is a running cluster.
 type liveSource struct {
@@ -105,18 +99,8 @@ func (c *liveSource) sample(ctx context.Context, last *model.Snapshot) ([]*model
 	return views, errors.Join(errs...)
 }
 
-// Traffic reads the metrics of the distributors.
-func (c *liveSource) Traffic(ctx context.Context) (client.Traffic, error) {
-	urls := c.about.Distributors
-	if last := c.last.Load(); urls == nil && last != nil {
-		if len(last.Products) == 1 && product.Named(last.Products[0]).ServesTraces {
-			urls, _ = c.client.ServerURLs(last, "distributor") // without any, below
-		}
-	}
-	if len(urls) == 0 || len(urls) > maxDistributors {
-		return client.Traffic{}, errNoDistributors
-	}
-	return c.client.Traffic(ctx, urls)
+func (c *liveSource) Processes(ctx context.Context, s *model.Snapshot) []client.ProcessStatus {
+	return c.client.Processes(ctx, s)
 }
 
 // logLines is the number of lines of a log that are read.
@@ -218,9 +202,9 @@ type recordedSource struct {
 // Watch yields the recorded snapshots.
 func (r *recordedSource) Watch(context.Context) iter.Seq2[*model.Snapshot, error] { return r.snapshots }
 
-// Traffic returns an error: recordings contain no metrics.
-func (r *recordedSource) Traffic(context.Context) (client.Traffic, error) {
-	return client.Traffic{}, errNoDistributors
+// Processes returns none: recordings contain no metrics.
+func (r *recordedSource) Processes(context.Context, *model.Snapshot) []client.ProcessStatus {
+	return nil
 }
 
 // Views returns none: a recording contains one view at a time.

@@ -3,6 +3,7 @@ package tui
 import (
 	"runtime"
 	"testing"
+	"time"
 
 	tea "charm.land/bubbletea/v2"
 
@@ -94,5 +95,19 @@ func BenchmarkMemory(b *testing.B) {
 		runtime.ReadMemStats(&after)
 		b.ReportMetric(float64(after.HeapAlloc-before.HeapAlloc)/1e6, "MB")
 		runtime.KeepAlive(m)
+	}
+}
+
+// BenchmarkProcesses presses a key on the overview, which lists 3,005 processes with their figures. A new reading has
+// arrived before each key, so the table is sorted again.
+func BenchmarkProcesses(b *testing.B) {
+	m := largeModel(b)
+	src := &fake{figures: busyFigures(time.Now())}
+	read := readingMsg{readings: m.session.readings, processes: src.Processes(b.Context(), m.session.timeline.live.Snap)}
+	m.Update(keyMsg("v"))
+	for b.Loop() {
+		m.Update(read)
+		m.Update(keyMsg("j"))
+		m.View()
 	}
 }

@@ -2,12 +2,14 @@ package tui
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/ops/history"
+	"github.com/ringctl/ringctl/internal/ops/processes"
 	"github.com/ringctl/ringctl/tui/screen"
 	"github.com/ringctl/ringctl/tui/viewmodel"
 )
@@ -36,15 +38,19 @@ func (c *liveSource) journalBefore(ctx context.Context, s *model.Snapshot) journ
 	msg := journalMsg{history: viewmodel.History{Budget: journalBudget}}
 	since := s.At.Add(-journalSpan)
 	text, missing, err := c.client.Journal(ctx, s, since, s.At)
-	var events []model.Event
+	var events, ofProcesses []model.Event
+	var timeline processes.Timeline
 	if err == nil {
 		defer text.Close()
 		events, err = history.Events(text, model.Options{}, func(past *model.Snapshot) {
+			ofProcesses = append(ofProcesses, timeline.Add(past)...)
 			if past.At.Before(s.At) {
 				msg.history.Add(past, true)
 			}
 		})
 	}
+	events = append(events, ofProcesses...)
+	slices.SortStableFunc(events, func(a, b model.Event) int { return a.At.Compare(b.At) })
 	for _, e := range events {
 		if e.At.After(since) && e.At.Before(s.At) {
 			msg.events = append(msg.events, e)

@@ -127,10 +127,10 @@ func (m *Model) route(msg tea.Msg) tea.Cmd {
 		return s.onPoll(msg)
 	case pollDueMsg:
 		return s.poller.onDue(msg)
-	case trafficMsg:
-		return msg.traffic.onCounters(msg)
-	case trafficDueMsg:
-		return msg.traffic.read
+	case readingMsg:
+		return s.onReading(msg, m.now)
+	case readingDueMsg:
+		return s.onReadingDue(msg)
 	case loadMsg:
 		return s.onLoad(msg)
 	case loadDueMsg:
@@ -184,10 +184,8 @@ func (m *Model) invisible(msg tea.Msg) bool {
 	case snapshotMsg:
 		return msg.err == nil && !msg.changed && t.live != nil && t.lost == nil && t.live.Snap.Note == msg.scene.Snap.Note &&
 			!t.recorded && !t.stale(m.now)
-	case pollDueMsg, trafficDueMsg, loadDueMsg:
+	case pollDueMsg, readingDueMsg, loadDueMsg:
 		return true
-	case trafficMsg:
-		return msg.err != nil && len(msg.traffic.rates.Spans) == 0
 	default:
 		return false
 	}

@@ -216,16 +216,16 @@ func (s sample) later(d time.Duration) sample { s.now = s.now.Add(d); return s }
 
 // fake is a source that shows samples and records what is done to it.
 type fake struct {
-	about       About
-	shots       []*model.Snapshot
-	fail        error
-	all         []*model.Snapshot
-	viewsFail   error
-	findings    []viewmodel.Finding
-	traffic     client.Traffic
-	trafficFail error
-	hold        bool // after the last shot, wait for the context
-	plan        func(screen.Change) (*client.Plan, error)
+	about     About
+	shots     []*model.Snapshot
+	fail      error
+	all       []*model.Snapshot
+	viewsFail error
+	findings  []viewmodel.Finding
+	// figures fills the figures of a process. Without it, no metrics are read.
+	figures func(*client.ProcessStatus)
+	hold    bool // after the last shot, wait for the context
+	plan    func(screen.Change) (*client.Plan, error)
 
 	mu       sync.Mutex
 	logs     map[string][]string // "" or "previous"
@@ -263,10 +263,16 @@ func (f *fake) Views(context.Context) ([]*model.Snapshot, error) { return f.all,
 
 func (f *fake) Examine([]*model.Snapshot) []viewmodel.Finding { return f.findings }
 
-func (f *fake) Traffic(context.Context) (client.Traffic, error) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	return f.traffic, f.trafficFail
+func (f *fake) Processes(_ context.Context, s *model.Snapshot) (all []client.ProcessStatus) {
+	if f.figures == nil {
+		return nil
+	}
+	for _, p := range s.Processes() {
+		status := client.ProcessStatus{ProcessSummary: p, ReadAt: time.Now()}
+		f.figures(&status)
+		all = append(all, status)
+	}
+	return all
 }
 
 func (f *fake) Log(_ context.Context, _ string, previous bool) ([]string, error) {

@@ -21,7 +21,7 @@ type session struct {
 	timeline timeline
 	poller   poller
 	changes  changes
-	traffic  *traffic
+	readings *readings
 	loads    *loads
 	details  *details
 	queries  *queries
@@ -37,7 +37,7 @@ func newSession(parent context.Context, src Source, o *Options, ids *requests) *
 	s := &session{ctx: ctx, cancel: cancel, about: src.About(), timeline: newTimeline(src, newStream(ctx, src), ids)}
 	s.poller = poller{ctx: ctx, source: src, interval: o.PollEvery, timeout: o.Timeout, clock: o.Now, requests: ids}
 	s.changes = changes{ctx: ctx, source: src, timeout: o.Timeout, requests: ids, feed: &s.timeline.feed}
-	s.traffic = &traffic{ctx: ctx, source: src}
+	s.readings = &readings{ctx: ctx, source: src}
 	s.loads, s.screens.hasLoad = &loads{ctx: ctx, meter: s.about.Load}, s.about.Load != nil
 	s.details = &details{ctx: ctx, source: s.about.details, timeout: o.Timeout}
 	s.logs = logs{ctx: ctx, source: src, requests: ids}
@@ -55,8 +55,7 @@ func (s *session) start() tea.Cmd {
 	if s.about.Recorded {
 		return tea.Batch(s.timeline.stream.readNext(), s.poller.poll())
 	}
-	return tea.Batch(s.timeline.stream.readNext(), s.loads.after(time.Second),
-		tea.Tick(time.Second, func(time.Time) tea.Msg { return trafficDueMsg{s.traffic} }))
+	return tea.Batch(s.timeline.stream.readNext(), s.loads.after(time.Second), s.readings.after(updateInterval))
 }
 
 // close ends the session and waits until it has left the cluster.
@@ -71,7 +70,9 @@ func (s *session) usable() bool { return s.timeline.shown != nil || !s.screens.s
 // sync passes new data to the screens.
 func (s *session) sync() {
 	frozen := s.timeline.frozen()
-	s.screens.show(s.details.on(s.loads.on(s.timeline.shown, frozen), frozen), &s.timeline.feed)
+	scene := s.loads.on(s.timeline.shown, frozen)
+	scene = s.readings.on(scene, frozen)
+	s.screens.show(s.details.on(scene, frozen), &s.timeline.feed)
 }
 
 func (s *session) onSnapshot(msg snapshotMsg, now time.Time) tea.Cmd {

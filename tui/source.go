@@ -15,8 +15,6 @@ import (
 type About struct {
 	// Name is the name of the cluster: a context, or an address.
 	Name string
-	// Distributors are the URLs of all distributors, if they do not use the default port.
-	Distributors []string
 	// Flags select the cluster in the commands that dialogs show.
 	Flags []string
 	// ReadOnly is the reason why changes are disabled; empty if they are enabled.
@@ -48,8 +46,8 @@ type Source interface {
 	// Views returns the views of all members that could be reached, and an error about
 	// the others.
 	Views(ctx context.Context) ([]*model.Snapshot, error)
-	// Traffic returns the counters of all distributors.
-	Traffic(ctx context.Context) (client.Traffic, error)
+	// Processes reads the metrics of the processes of a snapshot.
+	Processes(ctx context.Context, s *model.Snapshot) []client.ProcessStatus
 	// Log returns the last lines that a pod logged; with previous, those before its last
 	// restart.
 	Log(ctx context.Context, pod string, previous bool) ([]string, error)

@@ -10,18 +10,20 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/ops/processes"
 	"github.com/ringctl/ringctl/tui/viewmodel"
 )
 
 // stream reads snapshots from a source, one at a time, and derives scenes and events
 // from them.
 type stream struct {
-	mu       sync.Mutex
-	next     func() (*model.Snapshot, error, bool)
-	stop     func()
-	timeline model.Timeline
-	last     *viewmodel.Scene
-	closed   bool
+	mu        sync.Mutex
+	next      func() (*model.Snapshot, error, bool)
+	stop      func()
+	timeline  model.Timeline
+	processes processes.Timeline
+	last      *viewmodel.Scene
+	closed    bool
 }
 
 // snapshotMsg is the next snapshot, or an error.
@@ -58,9 +60,12 @@ func (s *stream) read() snapshotMsg {
 		msg.err = err
 		return msg
 	}
-	events := s.timeline.Add(snap)
+	events := append(s.timeline.Add(snap), s.processes.Add(snap)...)
 	before := s.last
 	s.last = viewmodel.Build(snap, before)
+	if !snap.IsUnrecorded() {
+		s.last.Processes = s.processes.Processes()
+	}
 	changed := before == nil || len(events) > 0 || before.Headline.Text != s.last.Headline.Text
 	return snapshotMsg{stream: s, scene: s.last, events: events, changed: changed}
 }

@@ -129,7 +129,9 @@ func (t *timeline) recall(i int) tea.Cmd {
 	id, snap, near, src := t.recallID, t.history.At(i), t.shown, t.source
 	return func() tea.Msg {
 		views := []*model.Snapshot{snap}
-		return recallMsg{id: id, scene: viewmodel.Build(snap, near).WithPoll(viewmodel.NewPoll(snap.At, views, src.Examine(views)))}
+		scene := viewmodel.Build(snap, near).WithPoll(viewmodel.NewPoll(snap.At, views, src.Examine(views)))
+		scene.Processes = snap.Processes()
+		return recallMsg{id: id, scene: scene}
 	}
 }
 

@@ -53,6 +53,7 @@ func (m *Model) draw() string {
 	m.header(c.Top(1))
 	m.tabs(c.Sub(0, tabsLine, c.W, 1))
 	c.Rule(2, "")
+	m.queriesTab(c)
 	if lost := s.timeline.lost; lost != nil && s.timeline.shown != nil {
 		c.In(1, 2, c.W-2, t.Bad, " "+t.Glyph.Bad+" "+lost.Error()+" ")
 	} else if s.about.Nodes != nil && s.timeline.shown != nil && slices.Contains([]string{"overview", "ring", "instance"}, s.screens.current) {
@@ -60,9 +61,6 @@ func (m *Model) draw() string {
 	}
 	body, footer := c.Sub(0, 3, c.W, c.H-4), c.Sub(0, c.H-1, c.W, 1)
 	env := screen.Env{Now: s.timeline.at(m.now), Wide: m.wide}
-	if !s.timeline.frozen() {
-		env.Traffic = &s.traffic.rates
-	}
 	if !s.usable() {
 		m.waiting(body)
 	} else {
@@ -146,14 +144,19 @@ func (m *Model) viewSource(room int) string {
 	if snap.Note != "" {
 		how = snap.Note
 	}
-	long := sep + strings.Join(append([]string{"view of " + snap.From, how}, state...), sep)
+	from := "view of " + model.TrimNodeSuffix(snap.From)
+	long := sep + strings.Join(append([]string{from, how}, state...), sep)
 	if widget.Width(long) <= room {
 		return long
 	}
 	if s.changes.draining() != "" {
 		return sep + strings.Join(append(state, mode), sep)
 	}
-	return sep + strings.Join(append(append([]string{mode}, state...), "view of "+snap.From), sep)
+	short := sep + strings.Join(append([]string{mode}, state...), sep)
+	if widget.Width(short+sep+from) <= room {
+		return short + sep + from
+	}
+	return short
 }
 
 // ageStep is the precision of the age of a live view, so that the screen does not change
@@ -265,9 +268,24 @@ func (m *Model) tabs(c widget.Canvas) {
 	}
 	if page := m.page(); page != "" {
 		c.In(x, 0, c.W-x, t.Strong, t.Glyph.Pointer+" "+page)
-	} else if m.session.queries.source != nil && x+len("Q Queries") <= c.W {
-		c.Text(c.Text(x, 0, t.Accent, "Q")+1, 0, t.Dim, "Queries")
 	}
+}
+
+// queriesTab draws the key of the queries after the tabs. Where these fill their line, it goes into the rule below.
+func (m *Model) queriesTab(c widget.Canvas) {
+	if m.session.queries.source == nil || m.page() != "" {
+		return
+	}
+	const title = " Queries "
+	positions := m.tabPositions()
+	last := positions[len(positions)-1]
+	x := last.x + last.w - 1
+	y := tabsLine
+	if x+len(" Q"+title)-1 > c.W {
+		x = c.W - len(" Q"+title)
+		y++
+	}
+	c.Text(c.Text(x, y, c.Theme.Accent, " Q"), y, c.Theme.Dim, title)
 }
 
 // badge returns the number of problems on a screen.

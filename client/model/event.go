@@ -59,6 +59,9 @@ const (
 	NodeJoined           EventKind = "member-joined"
 	NodeGone             EventKind = "member-gone"
 	NodeStateChanged     EventKind = "member-state"
+	// ProcessChanged is a new [ProcessState]. It stands for the events of the process in all its rings, where people
+	// follow a cluster.
+	ProcessChanged EventKind = "process-state"
 	// Only a journal has these kinds.
 	HeadlineChanged EventKind = "headline"
 	Operated        EventKind = "operation"

@@ -111,6 +111,20 @@ func HeadlineOf(views ...*Snapshot) Headline {
 	return h
 }
 
+// Raise makes a headline as severe as a finding of the doctor, and reports whether that has changed it. The doctor
+// knows more than status, because it also asks the brokers, measures the load and judges settings. A CRITICAL finding
+// also changes the text, which would otherwise say only that requests work.
+func (h *Headline) Raise(severity Verdict, cause string) bool {
+	if severity.Rank() <= h.Verdict.Rank() {
+		return false
+	}
+	h.Verdict = severity
+	if severity == Critical {
+		h.Text = cause + "; otherwise " + h.Text
+	}
+	return true
+}
+
 // set makes the state of some requests worse.
 func (h *Headline) set(requests product.Requests, to Service) {
 	if requests&product.Writes != 0 {

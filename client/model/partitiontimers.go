@@ -40,7 +40,7 @@ func (s *Snapshot) TimersOf(r *PartitionRing, owners []Owner) (timers PartitionT
 }
 
 // ActiveAt returns the time at which the owners of a PENDING partition will activate it; the zero time if it has too
-// few owners.
+// few owners, or if their times are unknown.
 func (t PartitionTimers) ActiveAt(r *PartitionRing, p *Partition) time.Time {
 	if len(p.Owners) < max(t.MinOwners, 1) {
 		return time.Time{}
@@ -50,6 +50,9 @@ func (t PartitionTimers) ActiveAt(r *PartitionRing, p *Partition) time.Time {
 		since[n] = p.Owners[n].Since
 	}
 	slices.SortFunc(since, time.Time.Compare)
+	if since[0].IsZero() { // a ring page does not say when an owner has come
+		return time.Time{}
+	}
 	complete := since[max(t.MinOwners, 1)-1]
 	if r.native && r.States["ACTIVE"] == 0 { // tempod does not wait while no write can succeed
 		return complete

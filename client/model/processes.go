@@ -14,7 +14,7 @@ const (
 	ProcessUp ProcessState = "up"
 	// ProcessStopped means that it has shut down in order, and has kept an entry in a ring.
 	ProcessStopped ProcessState = "stopped"
-	// ProcessLeft means that only tombstones remain of it. These last some minutes.
+	// ProcessLeft means that only tombstones remain of it, in rings or in gossip. These last some minutes.
 	ProcessLeft ProcessState = "left"
 )
 
@@ -39,7 +39,8 @@ type ProcessSummary struct {
 // Processes lists the processes of the cluster by their IDs. Rings, gossip and the responses of processes each know
 // some of them. For example, a query-frontend is in no ring, and a dead ingester is only in its ring.
 func (s *Snapshot) Processes() []ProcessSummary {
-	list := processList{byID: map[string]*ProcessSummary{}, placed: map[*Process]bool{}}
+	list := processList{byID: map[string]*ProcessSummary{}, placed: map[*Process]bool{},
+		runningNodes: map[string]int{}}
 	for _, m := range s.members() {
 		p := list.get(m.id)
 		p.Zone = m.zone
@@ -59,6 +60,11 @@ func (s *Snapshot) Processes() []ProcessSummary {
 	}
 	for _, r := range s.ringsByImportance() {
 		list.addTombstones(r)
+	}
+	for i := range s.Nodes {
+		if n := &s.Nodes[i]; s.hasFailed(n) || !n.Running() {
+			list.addEndedNode(n)
+		}
 	}
 	return list.sorted()
 }
@@ -89,8 +95,9 @@ func (s *Snapshot) ringsByImportance() []*Ring {
 
 // processList merges what the sources of a snapshot know about each process.
 type processList struct {
-	byID   map[string]*ProcessSummary
-	placed map[*Process]bool // the responses that belong to a ring entry
+	byID         map[string]*ProcessSummary
+	placed       map[*Process]bool // the responses that belong to a ring entry
+	runningNodes map[string]int    // by process
 }
 
 // get returns the process with an ID, and adds it as one that is up if it is new.
@@ -159,9 +166,34 @@ func (l *processList) addNode(n *Node) {
 	case n.Guest:
 	case !isKnown && len(n.Instances) > 0: // its rings know it by another name
 	case n.Running():
-		l.get(id).Node = n.Name
+		l.setNode(l.get(id), n.Name)
 	case isKnown && n.State == "left" && p.State == ProcessState(Down):
 		p.State = ProcessStopped
+	}
+}
+
+// setNode gives a process the name of its running node. After a crash, gossip lists the old node beside the new one for
+// a while. Only the response of the process tells them apart, so without one the name stays unknown.
+func (l *processList) setNode(p *ProcessSummary, name string) {
+	l.runningNodes[p.ID]++
+	switch {
+	case l.runningNodes[p.ID] == 1, p.Process != nil && p.Process.Name == name:
+		p.Node = name
+	case p.Process == nil || p.Process.Name != p.Node:
+		p.Node = ""
+	}
+}
+
+// addEndedNode adds a process of which only gossip knows, such as a query-frontend that was killed or has shut down.
+func (l *processList) addEndedNode(n *Node) {
+	id := n.ProcessID()
+	if n.Guest || len(n.Instances) > 0 || l.byID[id] != nil {
+		return
+	}
+	p := l.get(id)
+	p.State = ProcessState(Down)
+	if n.State == "left" {
+		p.State = ProcessLeft
 	}
 }
 

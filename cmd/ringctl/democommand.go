@@ -74,7 +74,7 @@ func (o *demoOptions) run(ctx context.Context) error {
 }
 
 func (o *demoOptions) dashboard(ctx context.Context, c *demo.Cluster) error {
-	cluster := cli.Cluster{Client: c.Client, Name: "demo", Distributors: []string{c.Distributor}, Tenant: demo.Tenant,
+	cluster := cli.Cluster{Client: c.Client, Name: "demo", Tenant: demo.Tenant,
 		Flags: []string{"--seeds", c.Seeds[0], "--label", demo.Label},
 		Audit: func(*client.Result, string, error) error { return nil }}
 	cluster.OpenTraces = func(context.Context) (*traceclient.Client, error) {

@@ -91,7 +91,7 @@ func TestPipes(t *testing.T) {
 	}
 	out, stderr := run(nil, "status")
 	if escape.MatchString(out+stderr) || !strings.Contains(out, "\nRING ") ||
-		!strings.HasPrefix(stderr, "view of ") {
+		!strings.Contains(stderr, "Replication factor") {
 		t.Errorf("%q\n%q", out, stderr)
 	}
 	if out, _ := run([]string{"CLICOLOR_FORCE=1"}, "status"); !escape.MatchString(out) {

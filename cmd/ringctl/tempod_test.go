@@ -269,7 +269,8 @@ func (l *processCluster) healthy(t *testing.T) {
 	l.ringctl(0, "status", "--format", "nagios")
 	l.ringctl(0, "can-stop", "--ring", "ingester", "--zone", "b")
 	l.ringctl(1, "can-stop", "--ring", "ingester", "--zone", "a,b")
-	if _, facts := l.ringctl(0, "can-stop", "live-store-a-0", "--hold", "1h"); !strings.Contains(facts, "ready 6 of 6 (cluster)") {
+	_, facts := l.ringctl(0, "can-stop", "live-store-a-0", "--hold", "1h", "-o", "wide")
+	if !strings.Contains(facts, "ready 6 of 6 (cluster)") {
 		t.Errorf("can-stop: got the facts %s, want all live-stores ready", facts)
 	}
 	l.ringctl(1, "can-stop", "live-store-b-0") // one of three owners is no quorum

@@ -216,7 +216,7 @@ func TestClosedTerminalLeavesCluster(t *testing.T) {
 		t.Fatal(err)
 	}
 	u := openTerminal(t, terminal.Config{Args: []string{ringctl, "--seeds", strings.Join(cluster.Seeds(), ","), "top", "--join", "--advertise", "127.0.0.1:0"}})
-	u.see("joined as", "live", "4 gossip nodes")
+	u.see("joined as", "live", "3 gossip nodes")
 	if err := u.Close(); err != nil {
 		t.Fatal(err)
 	}

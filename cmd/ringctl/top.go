@@ -48,7 +48,7 @@ func topWith(ctx context.Context, t command.Top, nodes tui.Nodes) error {
 }
 
 func liveSource(c cli.Cluster, nodes tui.Nodes) tui.Source {
-	about := tui.About{Name: c.Name, Flags: c.Flags, Distributors: c.Distributors, Tenant: c.Tenant, Nodes: nodes}
+	about := tui.About{Name: c.Name, Flags: c.Flags, Tenant: c.Tenant, Nodes: nodes}
 	about.Load, about.Marks = c.Client.LoadMeter(), c.Marks
 	if c.OpenTraces != nil {
 		about.Traces = &traceclient.Lazy{Open: c.OpenTraces}

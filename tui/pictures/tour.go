@@ -26,7 +26,7 @@ func (s *studio) trouble(ctx context.Context) error {
 	kill := func(ctx context.Context) error { return s.signal(ctx, "ingester-b-1", syscall.SIGKILL) }
 	return s.record(ctx, []step{
 		{await: []string{"writes and queries work", "ingester 9/9", "all 19 views agree"}, story: true},
-		{do: kill, await: []string{"▸ ▲ WARNING ingester", " dead"}, name: "overview",
+		{do: kill, await: []string{"▸ ▲ WARNING ingester", "18 gossip nodes"}, name: "overview",
 			title: "Overview: one ingester does not answer", story: true},
 		{keys: []string{"2", "j", "j", "j", "j"}, await: []string{"▸✗ ingester-b-1", "─ ingester-b-1 ─"},
 			name: "ring", title: "Ring: one track for each copy", story: true},
@@ -107,7 +107,7 @@ func (s *studio) themes(ctx context.Context) error {
 	}
 	s.paper = &light
 	if err := s.record(ctx, []step{
-		{await: []string{"Rings"}, name: "overview-light", title: "Overview on a light terminal"},
+		{await: []string{"Processes"}, name: "overview-light", title: "Overview on a light terminal"},
 		{keys: []string{"2"}, await: []string{"Instances of ingester"}, name: "ring-light", title: "Ring on a light terminal"},
 		{keys: []string{"t"}, await: []string{"theme 16"}},
 	}); err != nil {
@@ -137,7 +137,7 @@ func (s *studio) second(ctx context.Context, c terminal.Config, name, title stri
 		return err
 	}
 	err = other.record(ctx, []step{
-		{await: []string{"Rings"}},
+		{await: []string{"Processes"}},
 		{keys: []string{"2"}, await: []string{"Instances of ingester"}, name: name, title: title},
 	})
 	return errors.Join(err, other.term.Close()) //nolint:contextcheck // closed even when the context is over

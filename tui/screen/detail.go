@@ -2,10 +2,8 @@ package screen
 
 import (
 	"fmt"
-	"maps"
 	"math"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/ringctl/ringctl/client"
@@ -217,9 +215,6 @@ func instanceFacts(ring *model.Ring, in *model.Instance, env Env) []fact {
 		if p.LastExit != nil {
 			out = append(out, fact{"last exit", p.LastExitText(env.Now), warn})
 		}
-	}
-	for _, k := range slices.Sorted(maps.Keys(in.Versions)) {
-		out = append(out, fact{fmt.Sprintf("version %d", k), strconv.FormatUint(in.Versions[k], 10), text})
 	}
 	for i, t := range in.TokenValues[:min(len(in.TokenValues), 6)] {
 		out = append(out, fact{ternary(i == 0, "first tokens", ""), fmt.Sprintf("%08x  %d", t, t), text})

@@ -2,6 +2,7 @@ package screen
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -44,6 +45,9 @@ func (e *Events) collect() {
 	all := e.feed.Entries
 	e.update(len(all), func(i int) string { return strconv.Itoa(e.feed.Dropped + i) }, func(i int) bool {
 		en := &all[i]
+		if e.filter.Empty() { // a filter also finds the details
+			return !e.scene.IsDetail(en)
+		}
 		return e.filter.Match(viewmodel.Field{Name: "kind", Value: string(en.Kind)}, viewmodel.Field{Name: "ring", Value: en.Key},
 			viewmodel.Field{Name: "id", Value: strings.Join(en.IDs, " ")}, viewmodel.Field{Name: "state", Value: en.To}, viewmodel.Field{Value: en.Note})
 	}, nil)
@@ -75,6 +79,12 @@ func (e *Events) HandleKey(key string) (Action, bool) {
 		return Travel{At: en.Last, Ring: en.Key}, true
 	case key == "y":
 		return Copy{What: "event", Text: jsonText(en)}, true
+	case key == "enter" && en.Kind == model.ProcessChanged:
+		for i := range e.scene.Processes {
+			if p := &e.scene.Processes[i]; p.ID == en.IDs[0] {
+				return openProcess(p), true
+			}
+		}
 	case key == "enter" && en.Key != "" && len(en.IDs) > 0 && strings.HasPrefix(string(en.Kind), "instance"):
 		return Open{Screen: "instance", Ring: en.Key, ID: en.IDs[0]}, true
 	case key == "enter" && en.Key != "":
@@ -106,10 +116,10 @@ func (e *Events) View(c widget.Canvas, env Env) {
 			in = e.selectedInFull(in)
 		}
 		e.list.Draw(in, len(e.rows), func(line widget.Canvas, i int) { e.entry(line, &e.feed.Entries[e.rows[i]], env) })
-	case len(e.feed.Entries) > 0:
+	case !e.filter.Empty():
 		e.noMatch(in, "event")
 	default:
-		Notice(in, c.Theme.Strong, "no changes yet", "Changes of instances, partitions and members appear here.")
+		Notice(in, c.Theme.Strong, "no changes yet", "Changes of processes and partitions appear here.")
 	}
 }
 
@@ -197,7 +207,7 @@ func transition(t *widget.Theme, en *viewmodel.Entry) string {
 	case en.Flapping:
 		return en.From + " " + t.Glyph.Both + " " + en.To + "  "
 	case en.From != "" && en.To != "":
-		return en.From + " " + t.Glyph.Right + " " + en.To + "  "
+		return strings.Join(slices.Concat([]string{en.From}, en.Via, []string{en.To}), " "+t.Glyph.Right+" ") + "  "
 	case en.To != "":
 		return en.To + "  "
 	}

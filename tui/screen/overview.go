@@ -11,12 +11,13 @@ import (
 	"github.com/ringctl/ringctl/tui/viewmodel"
 )
 
-// Overview lists every ring with its verdict and explains the selected one.
+// Overview shows the vital signs, the rings with their verdicts, and the processes.
 type Overview struct {
 	table
-	rings []ringRow
-	feed  *viewmodel.Feed
-	moved bool // whether the user has moved the cursor; before, it stays on the worst ring
+	processes processList
+	rings     []ringRow
+	feed      *viewmodel.Feed
+	moved     bool // whether the user has moved the cursor; before, it stays on the worst ring
 }
 
 // ringRow is an instance ring, a partition ring, a component without a ring, or another key.
@@ -28,11 +29,14 @@ type ringRow struct {
 	partitions         *model.PartitionRing
 	component          *model.Component
 	opaque             *model.Opaque
+	// isRepeated is true if problem only refers to another ring, which names the same processes.
+	isRepeated bool
 }
 
 // Show sets the data to draw.
 func (o *Overview) Show(s *viewmodel.Scene, f *viewmodel.Feed) {
 	o.scene, o.feed = s, f
+	o.processes.show(s)
 	o.rings = o.rings[:0]
 	if s == nil {
 		o.collect()
@@ -40,7 +44,12 @@ func (o *Overview) Show(s *viewmodel.Scene, f *viewmodel.Feed) {
 	}
 	for i := range s.Snap.Rings {
 		r := &s.Snap.Rings[i]
-		o.rings = append(o.rings, ringRow{key: r.Key, name: r.Name, product: r.Product, verdict: r.Verdict, problem: r.Problem, ring: r})
+		row := ringRow{key: r.Key, name: r.Name, product: r.Product, verdict: r.Verdict, problem: r.Problem, ring: r}
+		if other := s.Repeated[r.Key]; other != "" {
+			row.problem = "see " + other
+			row.isRepeated = true
+		}
+		o.rings = append(o.rings, row)
 	}
 	for i := range s.Snap.PartitionRings {
 		r := &s.Snap.PartitionRings[i]
@@ -58,29 +67,42 @@ func (o *Overview) Show(s *viewmodel.Scene, f *viewmodel.Feed) {
 	o.collect()
 }
 
-// SetFilter filters the rings.
-func (o *Overview) SetFilter(f viewmodel.Filter) { o.filter = f; o.collect() }
+// SetFilter filters the rings and the processes.
+func (o *Overview) SetFilter(f viewmodel.Filter) {
+	o.filter = f
+	o.collect()
+	o.processes.filter = f
+	o.processes.isStale = true
+}
 
 func (o *Overview) collect() {
 	o.update(len(o.rings), func(i int) string { return o.rings[i].key }, func(i int) bool {
 		r := &o.rings[i]
+		if o.filter.Empty() { // a filter also finds the rings that no tenant uses
+			return !r.isUnused() || r.verdict != model.OK
+		}
 		return o.filter.Match(viewmodel.Field{Name: "ring", Value: r.name}, viewmodel.Field{Name: "id", Value: r.key},
 			viewmodel.Field{Name: "state", Value: string(r.verdict)}, viewmodel.Field{Value: r.problem}, viewmodel.Field{Value: r.product})
 	}, func(a, b int) int {
-		return cmp.Or(o.rings[b].verdict.Rank()-o.rings[a].verdict.Rank(), o.rings[b].weight()-o.rings[a].weight())
+		return cmp.Or(o.rings[b].verdict.Rank()-o.rings[a].verdict.Rank(),
+			o.rings[b].weight(o.scene)-o.rings[a].weight(o.scene))
 	})
 	if !o.moved {
 		o.list.To(0)
 	}
 }
 
+func (r *ringRow) isUnused() bool {
+	return (r.ring != nil && r.ring.Unused) || (r.partitions != nil && r.partitions.Unused)
+}
+
 // weight sorts partition rings next to the rings that store data.
-func (r *ringRow) weight() int {
+func (r *ringRow) weight(s *viewmodel.Scene) int {
 	switch {
-	case r.ring != nil && r.ring.Unused, r.partitions != nil && r.partitions.Unused:
+	case r.isUnused():
 		return 0
 	case r.ring != nil:
-		return weight(r.ring)
+		return weight(s, r.ring)
 	case r.partitions != nil:
 		return partitionsWeight
 	}
@@ -101,15 +123,32 @@ func (o *Overview) selectedRing() *ringRow {
 	return nil
 }
 
-// Click selects the ring at a position on the screen.
+// Click selects the ring or the process at a position on the screen.
 func (o *Overview) Click(x, y int) bool {
-	hit := o.list.Click(x, y)
-	o.moved = o.moved || hit
-	return hit
+	switch {
+	case o.list.Click(x, y):
+		o.moved = true
+		o.processes.isFocused = false
+	case o.processes.Click(x, y):
+		o.processes.isFocused = true
+	default:
+		return false
+	}
+	return true
 }
 
-// HandleKey moves the cursor and opens rings.
+// HandleKey moves the cursor, switches between the two tables, and opens rings and processes.
 func (o *Overview) HandleKey(key string) (Action, bool) {
+	o.processes.refresh()
+	leavesProcesses := key == "esc" && o.processes.isFocused && o.filter.Empty()
+	if key == "v" || leavesProcesses {
+		o.processes.isFocused = !o.processes.isFocused
+		o.processes.list.To(0)
+		return nil, true
+	}
+	if o.processes.isFocused {
+		return o.processes.handleListKey(key)
+	}
 	if o.list.HandleKey(key) {
 		o.moved = true
 		return nil, true
@@ -148,7 +187,10 @@ func (r *ringRow) value() any {
 
 // Hints returns the keys of this screen.
 func (o *Overview) Hints() []Hint {
-	return []Hint{{"enter", "open"}, {"/", "filter"}, {"y", "copy"}}
+	if o.processes.isFocused {
+		return []Hint{{"enter", "open"}, {"v", "view rings"}, {"s", "sort"}, {"/", "filter"}, {"y", "copy"}}
+	}
+	return []Hint{{"enter", "open"}, {"v", "view processes"}, {"/", "filter"}, {"y", "copy"}}
 }
 
 // problems returns the problems of the row, the worst first. It sums up what repeats: partitions with the same

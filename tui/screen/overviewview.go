@@ -12,25 +12,35 @@ import (
 )
 
 // View shows three things without a key press: who owns the keys, how many copies they have, and where each
-// partition is in its life. The rings stand above these, and details fill the room that is left.
+// partition is in its life. The processes come next, and details fill the room that is left.
 func (o *Overview) View(c widget.Canvas, env Env) {
 	if o.scene == nil {
 		return
 	}
-	c = c.Below(drawHeadline(c.Inset(1), &o.scene.Headline))
-	if c.H > 22 || o.scene.Poll.Disagreeing() > 0 || len(o.scene.Snap.Products) > 1 {
-		o.summary(c.Inset(1))
-		c = c.Below(1)
-	}
-	c = c.Below(o.stops(c.Inset(1)))
-	if len(o.rows) == 0 {
+	o.processes.refresh()
+	o.list.HidesCursor = o.processes.isFocused
+	o.list.Hide()
+	o.processes.list.Hide()
+	c = c.Below(o.head(c))
+	if len(o.rows) == 0 && len(o.processes.rows) == 0 {
 		o.ringTable(c, env, true)
 		return
 	}
+	if len(o.rows) == 0 || (o.processes.isFocused && c.H < roomForBothLists) {
+		o.processes.draw(c, env)
+		return
+	}
+	news := panel{least: boxEdges + 2, want: boxEdges + 5, rank: extra, grows: true, draw: o.latest}
 	pic, title, remark := o.picture(c.Theme)
 	var bands panel
 	if side := min(pic.sideWidth(c), max(c.W-overviewWidth, minMapWidth)); side > 0 {
-		pic.draw(c.Sub(c.W-side, 0, side, c.H).Box(title, remark).Inset(1), pic.Facts()...)
+		right := c.Sub(c.W-side, 0, side, c.H)
+		if height := boxEdges + pic.circleHeight(side-boxSides, pic.Facts()...); c.H-height >= news.least {
+			news.draw(right.Below(height))
+			right = right.Top(height)
+			news = panel{}
+		}
+		pic.draw(right.Box(title, remark).Inset(1), pic.Facts()...)
 		c = c.Sub(0, 0, c.W-side, c.H)
 	} else if pic != nil {
 		facts := pic.Facts()
@@ -39,16 +49,72 @@ func (o *Overview) View(c widget.Canvas, env Env) {
 		}
 		bands = pic.bandsPanel(title, remark, c.W, 1, facts...)
 	}
-	// The problems stand in their column while they fit, and otherwise in full in a box of their own, if it gets room.
-	problems, partitions := o.problemsPanel(c), o.partitionsPanel(c, env)
-	inBox := problems.draw != nil && c.H >= bands.want+partitions.want+boxEdges+1+len(o.rows)+problems.least
-	rings := tablePanel(len(o.rows), 2, 0, func(c widget.Canvas) { o.ringTable(c, env, !inBox) })
-	if partitions.draw != nil { // the first few partitions say more than further rings that are healthy
-		partitions.least = min(max(c.H-rings.least-bands.want, partitions.least), partitions.least+2)
+	o.drawTables(c, env, bands, news)
+}
+
+const (
+	// roomForBothLists is the height below which the processes take the whole screen while the keys apply to them.
+	roomForBothLists = 30
+	// firstProcesses is the number of processes that come before the table of rings, which then shrinks to tiles.
+	firstProcesses = 5
+	// roomForVitals is the height from which the vital signs have a box with graphs instead of one line.
+	roomForVitals = 38
+)
+
+// head draws the headline and the lines below it, and returns their number.
+func (o *Overview) head(c widget.Canvas) (y int) {
+	y = drawHeadline(c.Inset(1), &o.scene.Headline)
+	if f := o.scene.Raised; f != nil && f.Severity != model.Critical { // the text of the headline has the others
+		c.In(3, y, c.W-4, c.Theme.Warn, "5 Doctor: "+f.String())
+		y++
 	}
-	drawStack(c, rings, ternary(inBox, problems, panel{}), bands, partitions, o.detailsPanel(c),
-		env.trafficPanel(extra+2), panel{least: 5, want: 7, rank: extra, grows: true,
-			draw: func(c widget.Canvas) { o.news(c, env) }})
+	if c.H >= roomForBothLists || o.scene.Poll.Disagreeing() > 0 || len(o.scene.Snap.Products) > 1 {
+		o.summary(c.Below(y).Inset(1))
+		y++
+	}
+	y += o.stops(c.Below(y).Inset(1))
+	switch {
+	case !hasVitals(o.scene.Readings):
+		return y
+	case c.H >= roomForVitals:
+		drawVitals(c.Sub(0, y, c.W, vitalsHeight), o.scene.Readings)
+		return y + vitalsHeight
+	}
+	drawVitalsLine(c.Sub(1, y, c.W-2, 1), o.scene.Readings)
+	return y + 1
+}
+
+// drawTables stacks the rings, the bands, the partitions, the processes, and whatever else fits.
+func (o *Overview) drawTables(c widget.Canvas, env Env, bands, news panel) {
+	problems, partitions := o.problemsPanel(c), o.partitionsPanel(c, env)
+	rings := tablePanel(len(o.rows), 2, 0, nil)
+	processes := tablePanel(len(o.processes.rows), 0, 4, func(c widget.Canvas) { o.processes.draw(c, env) })
+	processes.least = 1
+	first := min(processes.want, boxEdges+1+firstProcesses)
+	spare := c.H - bands.want - partitions.want - rings.want - first
+
+	// The problems stand in their column while they fit, and otherwise in full in a box of their own, if it gets room.
+	inBox := problems.draw != nil && spare >= problems.least
+	rings.draw = func(c widget.Canvas) { o.ringTable(c, env, !inBox) }
+	if tiles := o.tileLines(c.Theme, c.W-1); spare < 0 && len(tiles) < rings.want {
+		rings = panel{least: 1, want: len(tiles), rank: processes.rank + 1, draw: o.drawTiles}
+	}
+	if inBox {
+		problems.want = min(problems.want, spare)
+	} else {
+		problems = panel{}
+	}
+	if partitions.draw != nil { // the first few partitions say more than further rings that are healthy
+		partitions.least = min(max(c.H-rings.least-bands.want-1, partitions.least), partitions.least+2)
+	}
+	if len(o.processes.all) == 0 {
+		processes = panel{}
+	}
+	if news.draw == nil || spare < processes.want-first+news.least {
+		processes.grows = true
+		news.grows = false
+	}
+	drawStack(c, rings, problems, bands, partitions, processes, o.detailsPanel(c), news)
 }
 
 // overviewWidth is the width that the tables keep beside the circle.
@@ -60,10 +126,10 @@ func (o *Overview) picture(t *widget.Theme) (pic *picture, title, remark string)
 	for i := range o.rings {
 		rows = append(rows, &o.rings[i])
 	}
-	slices.SortStableFunc(rows[1:], func(a, b *ringRow) int { return b.weight() - a.weight() })
+	slices.SortStableFunc(rows[1:], func(a, b *ringRow) int { return b.weight(o.scene) - a.weight(o.scene) })
 	for n, r := range rows {
 		// Unless the user has chosen it, a ring that only divides work does not displace one that stores data.
-		if n == 0 && !o.moved && r.weight() < partitionsWeight && ownedPartitions(o.scene, r.key) == nil {
+		if n == 0 && !o.moved && r.weight(o.scene) < partitionsWeight-1 {
 			continue
 		}
 		if pic = newPicture(t, o.scene, r.key); pic == nil {
@@ -88,9 +154,6 @@ func (o *Overview) ringTable(c widget.Canvas, env Env, problems bool) {
 		o.noMatch(in, "ring")
 		return
 	}
-	if in.H <= len(o.rows) && o.ringTiles(in) {
-		return
-	}
 	widest := o.widestProblem()
 	problems = problems && widest > 0 && o.ringFields(false, true).width(20) <= in.W
 	all := o.ringFields(true, problems)
@@ -100,39 +163,29 @@ func (o *Overview) ringTable(c widget.Canvas, env Env, problems bool) {
 	all.layPlain(in.W, env.Wide).drawList(in, &o.list, len(o.rows), func(i int) *ringRow { return &o.rings[o.rows[i]] })
 }
 
-// ringTiles shows the rings side by side, where the table would hide some. It reports whether all of them fit.
-func (o *Overview) ringTiles(c widget.Canvas) bool {
-	t, width := c.Theme, 0
-	text := func(r *ringRow) string {
-		return r.name + ternary(r.opaque == nil, " "+strings.TrimSuffix(r.countsText(), " owners"), "")
-	}
-	var widths []int // of the columns, which are filled from top to bottom
+// tileLines returns the rings side by side, each with its verdict and its healthy instances.
+func (o *Overview) tileLines(t *widget.Theme, width int) []line {
+	var tiles []line
 	for n, i := range o.rows {
-		if n%max(c.H, 1) == 0 {
-			widths = append(widths, 0)
+		r := &o.rings[i]
+		sym, st := verdict(t, r.verdict)
+		text := r.name + ternary(r.opaque == nil, " "+strings.TrimSuffix(r.countsText(), " owners"), "")
+		tile := line{{Style: st, Text: sym + " "}, {Style: t.Strong, Text: text}}
+		if n == o.list.Cursor && !o.list.HidesCursor {
+			tile = line{{Style: t.Accent.On(t.Select), Text: t.Glyph.Pointer + " "},
+				{Style: st.On(t.Select), Text: sym + " "}, {Style: t.Strong.On(t.Select), Text: text}}
 		}
-		last := &widths[len(widths)-1]
-		w := max(*last, widget.Width(text(&o.rings[i]))+len("> ! ")+1)
-		width, *last = width+w-*last, w
+		tiles = append(tiles, tile)
 	}
-	if width > c.W+1 || c.H == 0 {
-		return false
-	}
-	o.list.Draw(c.Top(0), len(o.rows), func(widget.Canvas, int) {}) // so that a click on a tile hits no row
-	x := 0
-	for n, i := range o.rows {
-		if n > 0 && n%c.H == 0 {
-			x += widths[n/c.H-1]
-		}
-		tile := c.Sub(x, n%c.H, widths[n/c.H]-1, 1)
-		sym, st := verdict(t, o.rings[i].verdict)
-		tile.Spans(2, 0, widget.Span{Style: st, Text: sym + " "}, widget.Span{Style: t.Strong, Text: text(&o.rings[i])})
-		if n == o.list.Cursor {
-			tile.Restyle(0, t.Select)
-			tile.Text(0, 0, t.Accent.On(t.Select), t.Glyph.Pointer)
-		}
-	}
-	return true
+	return flowLines(tiles, width)
+}
+
+// drawTiles draws the tiles of the rings. If not all lines fit, it keeps the one with the cursor in view.
+func (o *Overview) drawTiles(c widget.Canvas) {
+	lines := o.tileLines(c.Theme, c.W-1)
+	isCursor := func(s widget.Span) bool { return s.Text == c.Theme.Glyph.Pointer+" " }
+	selected := slices.IndexFunc(lines, func(l line) bool { return slices.ContainsFunc(l, isCursor) })
+	drawLines(c.Sub(1, 0, c.W-1, c.H), lines[max(selected+1-c.H, 0):])
 }
 
 func (o *Overview) widestProblem() (w int) {
@@ -150,7 +203,10 @@ func (o *Overview) problemsPanel(c widget.Canvas) panel {
 	cut := o.ringFields(false, false).width(15)+gap+o.widestProblem() > c.W-boxSides
 	for _, i := range rows {
 		r := &o.rings[i]
-		all := slices.Concat(r.problems(), loadProblems(o.scene, r.name))
+		all := loadProblems(o.scene, r.name)
+		if !r.isRepeated {
+			all = slices.Concat(r.problems(), all)
+		}
 		cut = cut || len(all) > ternary(r.problem == "", 0, 1)
 		for n, text := range all[:min(len(all), mostProblems)] {
 			if more := len(all) - mostProblems; more > 0 && n == mostProblems-1 {
@@ -232,7 +288,7 @@ func (o *Overview) detailsPanel(c widget.Canvas) panel {
 	var lines []line
 	if len(r.problems())+len(loadProblems(o.scene, r.name)) == 0 {
 		text := ternary(o.scene.Headline.LimitedTenants > 0, "The ring is healthy; 9 lists tenants", "No action needed")
-		if h := &o.scene.Headline; len(h.Stalls) > 0 || h.Refused != "" {
+		if h := &o.scene.Headline; len(h.Stalls) > 0 || h.Refused != "" || o.scene.Raised != nil {
 			text = "The ring is healthy; run ringctl doctor"
 		}
 		sym, st := verdict(t, r.verdict)
@@ -255,17 +311,17 @@ func (o *Overview) detailsPanel(c widget.Canvas) panel {
 	}}
 }
 
-// news draws the latest events and, if there is room, the gossip nodes beside them.
-func (o *Overview) news(c widget.Canvas, env Env) {
-	side := ternary(c.W >= 100, c.W/3, 0)
-	o.latest(c.Sub(0, 0, c.W-side, c.H), env)
-	o.gossip(c.Sub(c.W-side, 0, side, c.H))
-}
-
 // summary draws a line about gossip.
 func (o *Overview) summary(c widget.Canvas) {
 	s := o.scene.Snap
-	parts := []string{count(len(s.Nodes), "gossip node")}
+	nodes := 0
+	for i := range s.Nodes {
+		nodes += ternary(s.Nodes[i].Running() && !s.Nodes[i].Guest, 1, 0)
+	}
+	var parts []string
+	if nodes > 0 {
+		parts = append(parts, count(nodes, "gossip node"))
+	}
 	if n := o.scene.Poll.Disagreeing(); n > 0 {
 		parts = append(parts, "members disagree about "+count(n, "ring"))
 	} else if o.scene.Poll != nil && len(o.scene.Poll.Views) > 1 {
@@ -312,44 +368,21 @@ func (o *Overview) stops(c widget.Canvas) (lines int) {
 	return lines
 }
 
-// latest draws the newest events below a sparkline of flaps.
-func (o *Overview) latest(c widget.Canvas, env Env) {
+// latest draws the newest events.
+func (o *Overview) latest(c widget.Canvas) {
 	in := c.Box("Latest events", "").Inset(1)
-	if o.feed == nil || in.H < 2 {
-		return
-	}
-	in.Spark(0, 0, in.W, o.feed.Flaps(env.Now, in.W), in.Theme.Accent)
-	n := len(o.feed.Entries)
-	if n == 0 {
-		in.Text(0, 1, in.Theme.Dim, "no changes yet")
-	}
-	for y := 1; y < in.H && y <= n; y++ {
-		en := &o.feed.Entries[n-y]
+	y := 0
+	for i := len(o.feed.Entries) - 1; i >= 0 && y < in.H; i-- {
+		en := &o.feed.Entries[i]
+		if o.scene.IsDetail(en) {
+			continue
+		}
 		x := in.In(0, y, 9, in.Theme.Dim, clock(en.First))
-		text := en.Note
-		if text == "" {
-			text = describe(in.Theme, o.scene, en)
-		}
+		text := cmp.Or(en.Note, describe(in.Theme, o.scene, en))
 		in.In(x, y, in.W-x, ternary(en.Bad, in.Theme.Warn, in.Theme.Text), text)
+		y++
 	}
-}
-
-// gossip summarizes the nodes of the gossip cluster.
-func (o *Overview) gossip(c widget.Canvas) {
-	s := o.scene.Snap
-	in := c.Box("Gossip", count(len(s.Nodes), "node")).Inset(1)
-	byState := map[string]int{}
-	var listed []model.Node
-	for _, m := range s.Nodes {
-		byState[m.State]++
-		if m.State != "alive" || m.Guest {
-			listed = append(listed, m)
-		}
-	}
-	in.In(0, 0, in.W, in.Theme.Text, states(byState))
-	in.In(0, 1, in.W, in.Theme.Dim, "as seen by "+s.From)
-	for i, m := range listed[:min(len(listed), max(in.H-2, 0))] {
-		x := in.In(0, i+2, 14, state(in.Theme, m.State), m.State+ternary(m.Guest, " guest", ""))
-		in.In(x, i+2, in.W-x, in.Theme.Text, m.Name+"  "+m.Addr)
+	if y == 0 {
+		in.Text(0, 0, in.Theme.Dim, "no changes yet")
 	}
 }

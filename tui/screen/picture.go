@@ -220,13 +220,20 @@ func lineWidth(l line) (w int) {
 // besideWidth is the least width of the text beside a circle.
 const besideWidth = 30
 
+// caption returns the facts and the legend that go with a circle.
+func (p *picture) caption(w int, facts []tracks.Fact) []line {
+	lines := factLines(p.theme, w, facts...)
+	return slices.Concat(lines, make([]line, min(len(lines), 1)), p.legend(w))
+}
+
+// circleHeight returns the lines that a circle of a width needs, with its caption below it.
+func (p *picture) circleHeight(w int, facts ...tracks.Fact) int {
+	return w/2 + 1 + len(p.caption(w, facts))
+}
+
 // draw fills a canvas with the picture and some facts: a circle with the text below or beside it, or else bands.
 func (p *picture) draw(c widget.Canvas, facts ...tracks.Fact) {
-	text := func(w int) []line {
-		lines := factLines(p.theme, w, facts...)
-		return slices.Concat(lines, make([]line, min(len(lines), 1)), p.legend(w))
-	}
-	below := text(c.W)
+	below := p.caption(c.W, facts)
 	above, beside := min(c.W, 2*(c.H-len(below)-1)), min(c.W-besideWidth-gap, 2*c.H)
 	switch {
 	case p.fitsCircle(above) && above >= beside:
@@ -235,7 +242,7 @@ func (p *picture) draw(c widget.Canvas, facts ...tracks.Fact) {
 		drawLines(c.Below(above/2+1), below)
 	case p.fitsCircle(beside):
 		p.drawCircle(c.Sub(0, 0, beside, c.H))
-		lines := text(c.W - beside - gap)
+		lines := p.caption(c.W-beside-gap, facts)
 		drawLines(c.Sub(beside+gap, max((c.H-len(lines))/2, 0), c.W, c.H), lines)
 	default:
 		lines := factLines(p.theme, c.W, facts...)

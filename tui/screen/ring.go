@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/cluster/product"
 	"github.com/ringctl/ringctl/tui/viewmodel"
 )
 
@@ -26,14 +27,16 @@ type Ring struct {
 func (r *Ring) Show(s *viewmodel.Scene, feed *viewmodel.Feed) {
 	r.scene, r.feed = s, feed
 	if r.ring() == nil && s != nil && len(s.Snap.Rings) > 0 {
-		r.key = mainRing(s.Snap.Rings)
+		r.key = mainRing(s)
 	}
 	r.collect()
 }
 
 // mainRing returns the key of the ring that stores the most data.
-func mainRing(rings []model.Ring) string {
-	return slices.MaxFunc(rings, func(a, b model.Ring) int { return cmp.Or(weight(&a)-weight(&b), strings.Compare(b.Key, a.Key)) }).Key
+func mainRing(s *viewmodel.Scene) string {
+	return slices.MaxFunc(s.Snap.Rings, func(a, b model.Ring) int {
+		return cmp.Or(weight(s, &a)-weight(s, &b), strings.Compare(b.Key, a.Key))
+	}).Key
 }
 
 // partitionsWeight is the weight of partition rings.
@@ -41,14 +44,20 @@ const partitionsWeight = 2 << 20
 
 // weight orders rings by importance: first those that store data, then those that
 // distribute work, then those that only list instances.
-func weight(r *model.Ring) int {
+func weight(s *viewmodel.Scene, r *model.Ring) int {
 	switch {
-	case r.Tokens == 0:
-		return len(r.Instances)
-	case r.Write == nil || r.ReplicationFactor <= 1:
+	case r.Unused:
+		return 0
+	case r.Write != nil && r.ReplicationFactor > 1:
+		return 2*partitionsWeight + len(r.Instances)
+	case r.Tokens > 0 && product.Named(r.Product).Ring(r.Key).TakesWrites:
+		return partitionsWeight + 1 + len(r.Instances)
+	case ownedPartitions(s, r.Key) != nil:
+		return partitionsWeight - 1
+	case r.Tokens > 0:
 		return partitionsWeight/2 + len(r.Instances)
 	default:
-		return partitionsWeight + 1 + len(r.Instances)
+		return 1 + len(r.Instances)
 	}
 }
 
@@ -85,12 +94,17 @@ func findRing(s *viewmodel.Scene, key string) (*model.Ring, *viewmodel.Map) {
 	return nil, nil
 }
 
+// ringKeys returns the keys of the rings that are in use, or of all rings if none is.
 func ringKeys(s *viewmodel.Scene) []string {
-	var out []string
+	var used, all []string
 	for i := range s.Snap.Rings {
-		out = append(out, s.Snap.Rings[i].Key)
+		r := &s.Snap.Rings[i]
+		all = append(all, r.Key)
+		if !r.Unused {
+			used = append(used, r.Key)
+		}
 	}
-	return out
+	return ternary(len(used) > 0, used, all)
 }
 
 func (r *Ring) collect() {

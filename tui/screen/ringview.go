@@ -99,18 +99,21 @@ func (r *Ring) left(c widget.Canvas, ring *model.Ring, m *viewmodel.Map, env Env
 	}
 	drawStack(c, bands.bandsPanel(pictureTitle, ternary(m == nil, "", tokenHint), c.W, 1),
 		tablePanel(len(r.rows), 2, 0, func(c widget.Canvas) { r.instances(c, ring, s, env) }),
-		selected, zones, env.trafficPanel(extra+2))
+		selected, zones, vitalsPanel(r.scene.Readings, extra+2))
 }
 
 // minMapWidth is the width that the drawing keeps beside a table with long names.
 const minMapWidth = 38
+
+// maxMapWidth bounds the drawing. A larger one says no more, so a large window has room for the tables instead.
+const maxMapWidth = 56
 
 // mapWidth returns the width of the drawing beside the table, or 0 without room.
 func mapWidth(c widget.Canvas) int {
 	if c.W < 118 || c.H < 16 {
 		return 0
 	}
-	return min(2*(c.H-8)+6, c.W-76, 84)
+	return min(2*(c.H-8)+6, c.W-76, maxMapWidth)
 }
 
 func (r *Ring) missing(c widget.Canvas) {

@@ -8,7 +8,6 @@ package screen
 import (
 	"time"
 
-	"github.com/ringctl/ringctl/tui/viewmodel"
 	"github.com/ringctl/ringctl/tui/widget"
 )
 
@@ -17,8 +16,6 @@ type Env struct {
 	Now time.Time
 	// Wide adds columns that are otherwise omitted.
 	Wide bool
-	// Traffic contains the writes of the cluster; it can be nil.
-	Traffic *viewmodel.Traffic
 }
 
 // Action is a request of a screen to the dashboard: one of the types below, or nil.

@@ -76,12 +76,3 @@ func (p *picture) bandsPanel(title, remark string, w, rank int, facts ...tracks.
 		drawLines(in.Below(p.drawBands(in, 1)), factLines(p.theme, in.W, facts...))
 	}}
 }
-
-// trafficPanel returns the panel of the writes; it is empty if they are not measured.
-func (e *Env) trafficPanel(rank int) panel {
-	if !e.hasTraffic() {
-		return panel{}
-	}
-	return panel{least: trafficHeight, want: trafficHeight, rank: rank,
-		draw: func(c widget.Canvas) { drawTraffic(c, e.Traffic) }}
-}

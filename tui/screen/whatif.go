@@ -32,7 +32,8 @@ type WhatIf struct {
 func (w *WhatIf) Show(s *viewmodel.Scene, _ *viewmodel.Feed) {
 	w.scene = s
 	if w.ring() == nil && s != nil && len(s.Snap.Rings) > 0 {
-		w.key, w.stopped = mainRing(s.Snap.Rings), nil
+		w.key = mainRing(s)
+		w.stopped = nil
 	}
 	w.collect()
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/ops/processes"
 )
 
 // Limits of the event feed. A burst lasts at most burstFor, and ends after
@@ -28,6 +29,8 @@ type Entry struct {
 	Kind        model.EventKind
 	Key         string
 	From, To    string
+	// Via are the states through which a process has gone between them.
+	Via []string
 	// IDs are the first twelve subjects. Count is the number of events.
 	IDs   []string
 	Count int
@@ -38,6 +41,9 @@ type Entry struct {
 	// connection.
 	Note string
 }
+
+// IsDetail reports whether the lists of events leave out an entry, see [processes.IsDetail].
+func (s *Scene) IsDetail(e *Entry) bool { return s != nil && processes.IsDetail(s.Snap, e.Kind, e.Key) }
 
 // Subject names the subjects of the entry.
 func (e *Entry) Subject() string {
@@ -92,7 +98,7 @@ func (f *Feed) add(e *model.Event) {
 		return
 	}
 	f.Revision++
-	if isFlap(e) {
+	if isFlap(e) && !processes.IsEcho(e.Kind) {
 		f.count(e.At)
 	}
 	// Bursts can overlap, so check all entries that could still be open.
@@ -102,6 +108,11 @@ func (f *Feed) add(e *model.Event) {
 			break
 		}
 		switch {
+		case b.isContinuedBy(e):
+			b.Via = append(b.Via, b.To)
+			b.To = e.To
+			b.Last = e.At
+			return
 		case b.includes(e):
 			b.merge(e)
 			return
@@ -114,7 +125,19 @@ func (f *Feed) add(e *model.Event) {
 	f.append(Entry{First: e.At, Last: e.At, Kind: e.Kind, Key: e.Key, From: e.From, To: e.To, IDs: ids(e.ID), Count: 1, Bad: e.Bad})
 }
 
+// isContinuedBy reports whether an event is the next step in the start or the restart of the entry's only process. A
+// failure always gets an entry of its own.
+func (b *Entry) isContinuedBy(e *model.Event) bool {
+	const mostSteps = 4
+	isOfSameProcess := e.Kind == model.ProcessChanged && b.similar(e) && b.Count == 1 && b.IDs[0] == e.ID
+	isOrderly := !b.Bad && !e.Bad
+	return isOfSameProcess && isOrderly && b.To == e.From && len(b.Via) < mostSteps
+}
+
 func (b *Entry) includes(e *model.Event) bool {
+	if len(b.Via) > 0 {
+		return false
+	}
 	return !b.Flapping && b.similar(e) && b.To == e.To && e.At.Sub(b.Last) <= burstQuiet && e.At.Sub(b.First) <= burstFor
 }
 
@@ -124,6 +147,9 @@ func (b *Entry) similar(e *model.Event) bool {
 
 // reverts reports whether the event undoes the change of the entry's only subject.
 func (b *Entry) reverts(e *model.Event) bool {
+	if len(b.Via) > 0 {
+		return false
+	}
 	return b.similar(e) && isFlap(e) && len(b.IDs) == 1 && b.IDs[0] == e.ID && (b.Count == 1 || b.Flapping) &&
 		b.To == e.From && e.At.Sub(b.Last) <= burstFor
 }
@@ -158,14 +184,12 @@ func (f *Feed) append(e Entry) {
 	f.Entries = append(f.Entries, e)
 }
 
-// isFlap reports whether an event is a change of health or state. Guests are ignored.
+// isFlap reports whether an event is a change of health or state.
 func isFlap(e *model.Event) bool {
 	switch e.Kind {
-	case model.InstanceHealth, model.InstanceState, model.InstanceResurrected, model.InstanceGone,
-		model.PartitionState, model.PartitionOwnerHealth:
+	case model.ProcessChanged, model.InstanceHealth, model.InstanceState, model.InstanceResurrected,
+		model.PartitionState, model.PartitionOwnerHealth, model.NodeStateChanged:
 		return true
-	case model.NodeStateChanged, model.NodeGone:
-		return !model.IsGuest(e.ID)
 	default:
 		return false
 	}

@@ -17,3 +17,11 @@ type Finding struct {
 	// Fix is the command that fixes it; empty if there is none.
 	Fix string
 }
+
+// String returns the cause after its subject, to which it may refer as "it".
+func (f *Finding) String() string {
+	if f.Subject == "" {
+		return f.Cause
+	}
+	return model.TrimNodeSuffix(f.Subject) + ": " + f.Cause
+}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/judge/load"
+	"github.com/ringctl/ringctl/internal/ops/processes"
 	"github.com/ringctl/ringctl/internal/ops/tracks"
 )
 
@@ -26,7 +27,15 @@ type Scene struct {
 	// Poll is the latest comparison of all members; nil before the first.
 	Poll *Poll
 	// Headline is that of Snap, unless the poll has found a split, which no single view shows.
+	// A finding of the poll can raise it. Raised is that finding, or nil.
 	Headline model.Headline
+	Raised   *Finding
+	// Processes are those of Snap, and those that have left while the dashboard was watching. [Build] leaves them out.
+	Processes []model.ProcessSummary
+	// Repeated is the result of [processes.RepeatedProblems].
+	Repeated map[string]string
+	// Readings has their figures and the vital signs; nil before the first reading, and for earlier moments.
+	Readings *Readings
 	// Load is the latest measurement. While it is nil, LoadNote may have the reason.
 	Load     *load.Report
 	LoadNote string
@@ -75,6 +84,7 @@ func Build(snap *model.Snapshot, prev *Scene) *Scene {
 			m.setOverlaps(snap.Overlaps(&snap.Rings[i]))
 		}
 	}
+	s.Repeated = processes.RepeatedProblems(snap)
 	s.addPictures(prev)
 	s.addZones()
 	s.setHeadline()
@@ -106,6 +116,16 @@ func (s *Scene) setHeadline() {
 		s.Headline = model.HeadlineOf(s.Poll.Views...)
 	} else {
 		s.Headline = model.HeadlineOf(s.Snap)
+	}
+	// The headline is never better than a finding that the dashboard shows. But a replay shows the headline of its
+	// time, because the doctor lacks the responses of the processes there.
+	s.Raised = nil
+	if s.Poll == nil || len(s.Poll.Findings) == 0 || s.Snap.Mode == model.Recorded {
+		return
+	}
+	worst := slices.MaxFunc(s.Poll.Findings, func(a, b Finding) int { return a.Severity.Rank() - b.Severity.Rank() })
+	if s.Headline.Raise(worst.Severity, worst.String()) {
+		s.Raised = &worst
 	}
 }
 

@@ -123,12 +123,13 @@ func TestFeedCalmsStorms(t *testing.T) {
 	}
 	var storm []model.Event
 	for i := range 50 {
-		storm = append(storm, ev(0, model.InstanceHealth, fmt.Sprintf("i-%02d", i), "unhealthy"))
+		storm = append(storm, ev(0, model.ProcessChanged, fmt.Sprintf("i-%02d", i), "unhealthy"))
 	}
 	f.Add(storm)
-	f.Add([]model.Event{ev(time.Second, model.InstanceHealth, "i-50", "unhealthy"), ev(time.Second, model.InstanceJoined, "new", "ACTIVE")})
-	f.Add([]model.Event{ev(5*time.Second, model.InstanceHealth, "i-00", "healthy")})
-	f.Add([]model.Event{ev(6*time.Second, model.InstanceHealth, "i-51", "unhealthy")})
+	f.Add([]model.Event{ev(time.Second, model.ProcessChanged, "i-50", "unhealthy"),
+		ev(time.Second, model.InstanceJoined, "new", "ACTIVE")})
+	f.Add([]model.Event{ev(5*time.Second, model.ProcessChanged, "i-00", "healthy")})
+	f.Add([]model.Event{ev(6*time.Second, model.ProcessChanged, "i-51", "unhealthy")})
 	var got []string
 	for i := range f.Entries {
 		e := &f.Entries[i]
@@ -163,9 +164,26 @@ func TestFeedCalmsStorms(t *testing.T) {
 	if flaps := f.Flaps(at.Add(24*time.Hour), 50); slices.Max(flaps) != 0 || len(flaps) != 50 {
 		t.Errorf("a day later %d flaps are left in %d slots", slices.Max(flaps), len(flaps))
 	}
-	f.Add([]model.Event{ev(48*time.Hour, model.InstanceHealth, "i-00", "unhealthy"), ev(47*time.Hour, model.InstanceHealth, "i-01", "unhealthy")})
+	f.Add([]model.Event{ev(48*time.Hour, model.ProcessChanged, "i-00", "unhealthy"),
+		ev(47*time.Hour, model.ProcessChanged, "i-01", "unhealthy")})
 	if flaps := f.Flaps(at.Add(48*time.Hour), 3); flaps[2] != 1 || len(f.flaps) > flapSlots {
 		t.Errorf("two days later the slots are %v of %d", flaps, len(f.flaps))
+	}
+}
+
+func TestFeedTellsARestartInOneLine(t *testing.T) {
+	var f Feed
+	states := []string{"up", "stopping", "left", "starting", "up", "down"}
+	for n, state := range states[1:] {
+		f.Add([]model.Event{{At: time.Unix(int64(n), 0), Kind: model.ProcessChanged, ID: "a", From: states[n], To: state,
+			Bad: state == "down"}})
+	}
+	var got []string
+	for _, e := range f.Entries {
+		got = append(got, fmt.Sprint(e.From, e.Via, e.To))
+	}
+	if want := []string{"up[stopping left starting]up", "up[]down"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 

@@ -3,6 +3,8 @@ package widget
 // List is the cursor and the visible window of a scrolling list. Its caller draws the rows.
 type List struct {
 	Cursor, Top int
+	// HidesCursor is true while the keys apply to another list.
+	HidesCursor bool
 	n, height   int
 	x, y, width int // position on the screen, for clicks
 }
@@ -58,7 +60,7 @@ func (l *List) Draw(c Canvas, n int, row func(line Canvas, i int)) {
 	for i := from; i < to; i++ {
 		line := c.Sub(0, i-from, c.W-1, 1)
 		row(line, i)
-		if i == l.Cursor {
+		if i == l.Cursor && !l.HidesCursor {
 			line.Restyle(0, c.Theme.Select)
 			line.Text(0, 0, c.Theme.Accent.On(c.Theme.Select), c.Theme.Glyph.Pointer)
 		}
@@ -71,6 +73,9 @@ func (l *List) Draw(c Canvas, n int, row func(line Canvas, i int)) {
 		}
 	}
 }
+
+// Hide notes that the list is not on the screen, so that no click hits it before it is drawn again.
+func (l *List) Hide() { l.width = 0 }
 
 // Click moves the cursor to the row at a position on the screen, and reports whether there is one.
 func (l *List) Click(x, y int) bool {

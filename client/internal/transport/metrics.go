@@ -29,6 +29,8 @@ type Series struct {
 	Labels map[string]string
 	// Value is that of a counter or a gauge. A histogram has Count and Sum instead.
 	Value, Count, Sum float64
+	// Buckets are the counts of a histogram up to each bound.
+	Buckets map[float64]float64
 }
 
 // Metrics reads the metrics of processes at their base URLs.
@@ -38,13 +40,38 @@ func (n *Network) Metrics(ctx context.Context, urls []string) ([]Metrics, Failur
 		if err != nil {
 			return Metrics{}, err
 		}
-		parser := expfmt.NewTextParser(prommodel.UTF8Validation)
-		families, err := parser.TextToMetricFamilies(bytes.NewReader(body))
-		if err != nil {
-			return Metrics{}, fmt.Errorf("read %s/metrics: %w", base, err)
-		}
-		return Metrics{secret.HideInURLs(base), families}, nil
+		return parseMetrics(base, body)
 	})
+}
+
+// SomeMetrics reads the metrics of one process whose names start with one of the prefixes, and its build information.
+// Parsing a whole page takes ten times as long, which matters with a thousand processes.
+func (n *Network) SomeMetrics(ctx context.Context, base string, prefixes []string) (Metrics, error) {
+	body, err := n.Get(ctx, base+"/metrics")
+	if err != nil {
+		return Metrics{}, err
+	}
+	var wanted []byte
+	for line := range bytes.Lines(body) {
+		name := bytes.TrimPrefix(line, []byte("# TYPE "))
+		name = name[:max(bytes.IndexAny(name, "{ "), 0)]
+		isWanted := bytes.HasSuffix(name, []byte(buildInfo)) || slices.ContainsFunc(prefixes, func(prefix string) bool {
+			return prefix != "" && len(name) >= len(prefix) && string(name[:len(prefix)]) == prefix
+		})
+		if isWanted {
+			wanted = append(wanted, line...)
+		}
+	}
+	return parseMetrics(base, wanted)
+}
+
+func parseMetrics(base string, page []byte) (Metrics, error) {
+	parser := expfmt.NewTextParser(prommodel.UTF8Validation)
+	families, err := parser.TextToMetricFamilies(bytes.NewReader(page))
+	if err != nil {
+		return Metrics{}, fmt.Errorf("read %s/metrics: %w", base, err)
+	}
+	return Metrics{secret.HideInURLs(base), families}, nil
 }
 
 // Series returns all series of a metric.
@@ -59,6 +86,12 @@ func (m Metrics) Series(name string) []Series {
 		}
 		if untyped := metric.GetUntyped(); untyped != nil {
 			s.Value = untyped.GetValue()
+		}
+		if histogram != nil {
+			s.Buckets = map[float64]float64{}
+		}
+		for _, bucket := range histogram.GetBucket() {
+			s.Buckets[bucket.GetUpperBound()] = float64(bucket.GetCumulativeCount())
 		}
 		for _, l := range metric.GetLabel() {
 			s.Labels[l.GetName()] = l.GetValue()
@@ -104,10 +137,13 @@ func (n *Network) CounterStarts(ctx context.Context, base, name, label string) m
 	return starts
 }
 
+// buildInfo ends the name of the metric that has the version of a program.
+const buildInfo = "_build_info"
+
 // Release returns the version in the build information of a process; "" if it shows none.
 func (m Metrics) Release() string {
 	for _, name := range slices.Sorted(maps.Keys(m.families)) {
-		isOfProgram := strings.HasSuffix(name, "_build_info") && name != "go_build_info"
+		isOfProgram := strings.HasSuffix(name, buildInfo) && name != "go_build_info"
 		if series := m.Series(name); isOfProgram && len(series) > 0 {
 			return OneLine(series[0].Labels["version"])
 		}

@@ -51,8 +51,8 @@ type Cluster struct {
 	Client *client.Client
 	// Seeds are gossip addresses.
 	Seeds []string
-	// API is the URL of the query frontend, Distributor that of the distributor.
-	API, Distributor string
+	// API is the URL of the query frontend.
+	API              string
 	HeartbeatTimeout time.Duration
 	// KafkaStatus are the URLs of processes that know the state of Kafka, none without the Kafka write path.
 	KafkaStatus []string
@@ -106,7 +106,7 @@ func (n *nodes) run(ctx context.Context, o Options, use func(context.Context, *C
 		o.Seed = rand.Uint64()
 	}
 	c := &Cluster{Client: cl, Seeds: seeds, API: "http://" + n.node("query-frontend").addrs["http"],
-		KafkaStatus: n.kafkaStatus(), Distributor: "http://" + n.node("distributor").addrs["http"], HeartbeatTimeout: o.HeartbeatTimeout,
+		KafkaStatus: n.kafkaStatus(), HeartbeatTimeout: o.HeartbeatTimeout,
 		nodes: n, traffic: newTraffic(n.node("distributor").addrs["otlp-http"], o.WritePath, o.Seed), out: o.Out}
 	if err := c.waitReady(ctx); err != nil {
 		return err

@@ -11,6 +11,7 @@ import (
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
+	"github.com/ringctl/ringctl/internal/ops/processes"
 	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
@@ -59,8 +60,9 @@ type RingStatus struct {
 	Guard *model.Guard `json:"guard,omitempty"`
 }
 
-// Status lists every ring in one line: kind RingStatusList.
-func Status(s *model.Snapshot) *render.Document {
+// Status lists every ring in one line: kind RingStatusList. If isBrief is true, its table leaves out the rings that no
+// tenant uses, and names each unhealthy process only once.
+func Status(s *model.Snapshot, isBrief bool) *render.Document {
 	var items []RingStatus
 	for i := range s.Rings {
 		item := statusOfRing(&s.Rings[i])
@@ -89,8 +91,15 @@ func Status(s *model.Snapshot) *render.Document {
 			d.Notes = append(d.Notes, s.Rings[i].Name+" "+limit)
 		}
 	}
+	repeated := processes.RepeatedProblems(s)
 	for _, r := range items {
 		d.Names = append(d.Names, r.Name)
+		if isBrief && r.Unused && r.Verdict == model.OK {
+			continue
+		}
+		if isBrief && repeated[r.Key] != "" {
+			r.Problem = "see " + repeated[r.Key]
+		}
 		if r.Unused {
 			r.Write, r.Read = nil, nil
 		}

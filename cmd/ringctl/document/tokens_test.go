@@ -44,7 +44,7 @@ func TestCSVHasTheSharesOfTheTable(t *testing.T) {
 	}{
 		{members, "75.0%", "25.0%"},
 		{document.Tokens(s, &r, false), "75.0%", "25.0%"},
-		{document.Status(s), "1.25x", "1.50x"},
+		{document.Status(s, false), "1.25x", "1.50x"},
 	} {
 		for _, name := range []string{"table", "csv"} {
 			var out strings.Builder

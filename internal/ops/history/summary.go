@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/ops/processes"
 	"github.com/ringctl/ringctl/internal/support/humanize"
 )
 
@@ -22,12 +23,12 @@ const (
 // where its verdict changes.
 func Summary(r io.Reader, o model.Options) ([]model.Event, error) {
 	var story processStories
-	isUsed := map[string]bool{} // by the key of a partition ring
+	isUnused := map[ringAt]bool{}
 	all, err := Events(r, o, func(s *model.Snapshot) {
 		story.add(s)
 		for i := range s.PartitionRings {
 			r := &s.PartitionRings[i]
-			isUsed[r.Key] = isUsed[r.Key] || !r.Unused
+			isUnused[ringAt{r.Key, s.At}] = r.Unused
 		}
 	})
 	if err != nil {
@@ -35,13 +36,18 @@ func Summary(r io.Reader, o model.Options) ([]model.Event, error) {
 	}
 	events := slices.Concat([]model.Event{}, story.finish(), verdictChanges(all))
 	for _, e := range all {
-		used, isOfPartitions := isUsed[e.Key]
-		if slices.Contains(toldAsTheyAre, e.Kind) && (used || !isOfPartitions) {
+		if slices.Contains(toldAsTheyAre, e.Kind) && !isUnused[ringAt{e.Key, e.At}] {
 			events = append(events, e)
 		}
 	}
 	slices.SortStableFunc(events, func(a, b model.Event) int { return a.At.Compare(b.At) })
 	return events, nil
+}
+
+// ringAt is the ring with a key at the time of a snapshot.
+type ringAt struct {
+	key string
+	at  time.Time
 }
 
 // toldAsTheyAre are the kinds of events that no ordinary start, stop or crash causes.
@@ -103,8 +109,9 @@ func phaseOf(state model.ProcessState, last phase) phase {
 
 // processStory follows one process.
 type processStory struct {
-	id, ring, node string
-	phase          phase
+	id, ring string
+	lives    processes.Lives
+	phase    phase
 	// stop is an orderly stop that is not told yet, because a start may make it a restart.
 	stop *model.Event
 }
@@ -138,17 +145,14 @@ func (ps *processStories) add(s *model.Snapshot) {
 		if isFirst {
 			story.phase = next
 		}
-		hasNewNode := story.node != "" && p.Node != "" && p.Node != story.node
-		if hasNewNode && story.phase == running && next == running { // no snapshot has seen it away
+		if story.lives.Add(p.Node, next == running, s.At) {
 			ps.events = append(ps.events, story.event(s.At, model.Restarted, "", ""))
-		}
-		if p.Node != "" {
-			story.node = p.Node
 		}
 		ps.events = append(ps.events, story.moveTo(next, s.At)...)
 	}
 	for _, id := range slices.Sorted(maps.Keys(ps.byID)) {
 		if !present[id] {
+			ps.byID[id].lives.Add("", false, s.At)
 			ps.events = append(ps.events, ps.byID[id].moveTo(absent, s.At)...)
 		}
 	}

@@ -39,7 +39,7 @@ const (
 	Stopped          // it is stopped in a simulation
 	Doubtful         // its health is unknown
 	Refusing         // it runs, but takes no writes
-	Changing         // it is not ACTIVE
+	Changing         // it is not ACTIVE, or not ready
 )
 
 // Holder is an instance that holds copies.

@@ -23,6 +23,10 @@ func OfRing(s *model.Snapshot, r *model.Ring, previous *Picture) *Picture {
 		i := &r.Instances[n]
 		holders[n] = Holder{ID: i.ID, Zone: i.Zone, State: i.State, Owns: i.EffectiveOwnership,
 			Trouble: troubleOf(i.Health, i.State, r.IsHealthyCopy(i))}
+		if holders[n].Trouble == Down && i.Readiness == model.NotReady && i.Process() != nil { // it responds, as at its start
+			holders[n].Trouble = Changing
+			holders[n].State = "not ready"
+		}
 	}
 	name(holders)
 	if previous != nil && samePlacement(previous.ring, r) {

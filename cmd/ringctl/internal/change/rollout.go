@@ -147,11 +147,12 @@ func (o *rolloutOptions) run(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
+	operation := client.Operation{Action: "rollout", Ring: name, Actor: o.lease.Holder, Reason: o.lease.Reason}
 	o.lease.Reason = cmp.Or(o.lease.Reason, "rollout of "+name)
 	r := rollout.Rollout{Client: cl, Key: fmt.Sprintf("%x", sha256.Sum256([]byte(work))), FromStart: o.fromStart,
 		Lease: o.lease, Strict: o.strict, Max: o.max, Restart: o.restart, Say: o.Out.Message, Accepted: o.accepted,
 		Store:  o.store(ctx, cl.Config(), ring.Key),
-		Judged: func(result *model.StopResult) { o.Out.Notes(document.FactLines(result.Facts)...) },
+		Judged: func(result *model.StopResult) { o.Out.Facts(result.Facts) },
 		AwaitTurn: func(ctx context.Context, req model.StopRequest) error {
 			return o.waitFor(ctx, check.Converged, canStop(req))
 		}}
@@ -164,9 +165,19 @@ func (o *rolloutOptions) run(ctx context.Context, name string) error {
 		}
 		return o.waitFor(ctx, append(healthy, r.Restarted(ctx, b))...)
 	}
-	if err = r.Run(ctx, steps); errors.Is(ctx.Err(), context.Canceled) {
+	o.Record(ctx, cl, operation)
+	err = r.Run(ctx, steps)
+	switch {
+	case errors.Is(ctx.Err(), context.Canceled):
 		o.Out.Message("paused; to continue, repeat the command within an hour")
+		operation.Action = "rollout-paused"
+	case err != nil:
+		operation.Action = "rollout-failed"
+		operation.Reason, _, _ = strings.Cut(err.Error(), "\n")
+	default:
+		operation.Action = "rollout-done"
 	}
+	o.Record(ctx, cl, operation)
 	return errors.Join(err, o.Out.Print(rolloutDocument(steps)))
 }
 

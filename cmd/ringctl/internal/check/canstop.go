@@ -41,7 +41,8 @@ without any partition losing the owners it needs. ringctl reads all nodes, and c
 of the instances. If the stop is not safe, ringctl prints the reasons and the largest group of instances that can
 stop, and exits with 1.
 
-ringctl reads settings and readiness from the processes. If it cannot read a value, it assumes the worst case.
+ringctl reads settings and readiness from the processes. If it cannot read a value, it assumes the worst case and
+says so. -o wide lists all values.
 
 Some product settings let queries miss data during any stop. ringctl then allows the stop, and prints a warning that
 says what to change. With --strict, it refuses such a stop. If the remaining instances would exceed a limit, ringctl
@@ -116,12 +117,13 @@ func (o *canStopOptions) run(ctx context.Context, args []string) error {
 		o.Out.Message("warning: %s", limit)
 	}
 	o.warnOfLimits(ctx, o.view, result)
-	o.Out.Notes(document.FactLines(result.Facts)...)
+	o.Out.Facts(result.Facts)
 	for _, l := range model.MergeEvictions(result.Leases) {
 		o.Out.Notes(document.LeaseLine(l))
 	}
 	if result.Held != nil {
 		o.Out.Notes("took a " + document.LeaseLine(*result.Held))
+		o.recordLease(ctx, "lease", result.Held)
 	}
 	if result.OK {
 		return nil
@@ -278,8 +280,24 @@ func (o *canStopOptions) releaseLeases(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	for i := range released {
+		o.recordLease(ctx, "release-lease", &released[i])
+	}
 	o.Out.Notes("released " + model.Plural(len(released), "lease"))
 	return o.Out.Print(document.Leases(released))
+}
+
+// recordLease adds a lease to the journal. A renewal is left out, because a job may make one every minute.
+func (o *canStopOptions) recordLease(ctx context.Context, action string, l *model.Lease) {
+	cl, err := o.Cluster.Client(ctx)
+	if err != nil { // it has just served for the lease
+		return
+	}
+	isEarlier := func(earlier model.Lease) bool { return earlier.ID == l.ID }
+	if o.renew && slices.ContainsFunc(o.view.Probes().Leases, isEarlier) {
+		return
+	}
+	o.Record(ctx, cl, client.Operation{Action: action, IDs: l.Instances, Actor: o.lease.Holder, Reason: l.Reason})
 }
 
 func (o *canStopOptions) leaseClient(ctx context.Context) (*client.Client, error) {

@@ -117,7 +117,9 @@ func (o *doctorOptions) run(ctx context.Context, windowGiven bool) error {
 	if summarizes {
 		found = doctor.Fold(found)
 	}
-	raiseHeadline(&h, found)
+	if len(found) > 0 { // the most severe one is first
+		h.Raise(found[0].Severity, found[0].Cause)
+	}
 	if summarizes && !isFinal {
 		if err := o.Out.Headline(&h); err != nil {
 			return err
@@ -139,19 +141,6 @@ func (o *doctorOptions) run(ctx context.Context, windowGiven bool) error {
 		return &model.Error{Code: model.CodeNo, Err: fmt.Errorf("%s, the most severe is %s: %s", model.Plural(len(found), "finding"), found[0].Severity, found[0].Rule)}
 	}
 	return nil
-}
-
-// raiseHeadline makes a headline as severe as the first of some sorted findings. The doctor knows more than status,
-// because it also asks the brokers, measures the load and judges settings. A CRITICAL finding also changes the text,
-// which would otherwise say only that requests work.
-func raiseHeadline(h *model.Headline, found []doctor.Finding) {
-	if len(found) == 0 || found[0].Severity.Rank() <= h.Verdict.Rank() {
-		return
-	}
-	h.Verdict = found[0].Severity
-	if h.Verdict == model.Critical {
-		h.Text = found[0].Cause + "; otherwise " + h.Text
-	}
 }
 
 // readSpanLog returns the state of the Kafka topic, nil without the Kafka write path or if it cannot be read.

@@ -34,8 +34,6 @@ type Cluster struct {
 	ReadOnly bool
 	// Flags select the cluster in other commands.
 	Flags []string
-	// Distributors are the URLs of all distributors, if they do not use the default port.
-	Distributors []string
 	// OpenTraces finds the query API, and Tenant selects its traces. OpenTraces can be nil.
 	OpenTraces func(context.Context) (*traceclient.Client, error)
 	Tenant     string

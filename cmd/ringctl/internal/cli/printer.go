@@ -139,11 +139,30 @@ func (p *Printer) write(d *render.Document, noHeaders, sequence bool) error {
 	return err
 }
 
-// Source prints whose view is shown, its age, how it was obtained, and the heartbeat timeouts in use.
-func (p *Printer) Source(s *model.Snapshot) {
-	if !p.Format.ForPeople() {
-		return
+// IsBrief reports whether the output is the plain table, which has the answer without the facts behind it.
+func (p *Printer) IsBrief() bool { return p.Format.ForPeople() && !p.Format.Wide() }
+
+// Facts prints the inputs of a decision. The plain table has only those that ringctl had to assume.
+func (p *Printer) Facts(facts []model.Fact) {
+	if p.IsBrief() {
+		facts = slices.DeleteFunc(slices.Clone(facts), func(f model.Fact) bool { return f.Source.Known() })
 	}
+	p.Notes(document.FactLines(facts)...)
+}
+
+// Source prints what a reader must know about a view. With -o wide, that includes whose view it is, its age, how it
+// was obtained, and the heartbeat timeouts in use.
+func (p *Printer) Source(s *model.Snapshot) {
+	switch {
+	case p.Format.Wide():
+		p.Message("%s", render.Paint(p.ColorStderr(), render.Dim, sourceLine(s)))
+	case s.Note != "":
+		p.Notes(s.Note)
+	}
+	p.Notes(document.Caveats(s)...)
+}
+
+func sourceLine(s *model.Snapshot) string {
 	line := "view of " + s.From
 	if s.Addr != s.From {
 		line += " (" + s.Addr + ")"
@@ -158,8 +177,7 @@ func (p *Printer) Source(s *model.Snapshot) {
 	if s.Note != "" {
 		line += "; " + s.Note
 	}
-	p.Message("%s", render.Paint(p.ColorStderr(), render.Dim, line))
-	p.Notes(document.Caveats(s)...)
+	return line
 }
 
 // HeadlineText returns the headline for the top of a table. Other formats have it as a field, and a table without

@@ -193,8 +193,9 @@ func (o *replayOptions) run(ctx context.Context, args []string) error {
 		return &model.Error{Code: model.CodeNotFound, Op: "replay " + path,
 			Err: errors.New("the state at that time is unknown: " + last.Problem)}
 	}
+	o.Out.Notes("as recorded at " + model.FormatTime(last.At))
 	o.Out.Source(last)
-	status := document.Status(last)
+	status := document.Status(last, o.Out.IsBrief())
 	status.Text = o.Out.HeadlineText(new(model.HeadlineOf(last)))
 	return cmp.Or(o.Out.Print(status), file.partialError())
 }
@@ -218,8 +219,8 @@ failure of a process. -o wide and the formats for programs have every change of 
 returned after its removal, without having registered again, is reported as resurrected.
 
 Without a file, read the journal that a tempod cluster keeps in its bucket. It also has the changes of the headline, and
-who has forgotten, drained or deactivated something, and why. For other products, ringctl serve --journal writes
-such a journal to a file.`,
+what people and jobs did and why: forgets, drains, rollouts, leases, limits, and blocked or cancelled queries. For
+other products, ringctl serve --journal writes such a journal to a file.`,
 		Example: "  ringctl history show --since 12h\n" +
 			"  ringctl history show rings.history --since 2026-05-01T12:00:00Z --problems -o json",
 		RunE: func(c *cobra.Command, args []string) error { return o.run(c.Context(), args) },
@@ -251,7 +252,7 @@ func (o *eventsOptions) run(ctx context.Context, args []string) error {
 	}
 	defer file.Close()
 	var found []model.Event
-	if o.Out.Format.ForPeople() && !o.Out.Format.Wide() {
+	if o.Out.IsBrief() {
 		found, err = history.Summary(file, file.options)
 	} else {
 		found, err = history.Events(file, file.options, nil)

@@ -32,7 +32,7 @@ instances or zones the cluster can lose.
 
 Then show one line per ring: the verdict, instances by state, zones, how many more instances can fail before a key
 loses its write or read quorum, how evenly keys are distributed, and the most severe problem. Components without a
-ring, such as query-frontends, follow.
+ring, such as query-frontends, follow. -o wide also shows the rings that no tenant uses, and whose view was read.
 
 The exit code is 1 if a verdict is CRITICAL (see --fail-on) or no ring is found. Leases, and facts that could not be
 read, are listed above the table. With --all-views, ringctl reads every node and checks whether all nodes agree. It
@@ -83,7 +83,7 @@ func (o *statusOptions) run(ctx context.Context) error {
 			worst, problem = h.Verdict, h.Text
 		}
 		limit = limitFor(s, limit)
-		d := document.Status(s)
+		d := document.Status(s, o.Out.IsBrief())
 		if o.Out.HeadlineText(&h) != "" { // other outputs list only rings
 			document.AddComponents(d.Table, s.Components)
 		}

@@ -2,6 +2,7 @@ package show
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -9,6 +10,7 @@ import (
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
 	"github.com/ringctl/ringctl/cmd/ringctl/internal/cli"
+	"github.com/ringctl/ringctl/internal/ops/processes"
 )
 
 // watchOptions are the flags of ringctl watch.
@@ -23,9 +25,9 @@ func newWatchCommand(f *cli.Factory) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "watch",
 		Short: "Print changes as they happen, one line per event",
-		Long: `Print one line per change: instances that join, leave or change state or health, partitions and their
-owners, gossip nodes, and verdicts. An entry that returns after its removal, without having registered again, is
-reported as resurrected.
+		Long: `Print one line for each change of a process, a partition or its owners. An entry that returns after its
+removal, without having registered again, is reported as resurrected. -o wide and the formats for programs have every
+change of every ring, gossip node and verdict instead of those of the processes.
 
 ringctl joins the cluster as a guest if the nodes can reach this machine, and polls one node otherwise. With -o json
 it prints one JSON document per line.`,
@@ -45,6 +47,7 @@ func (o *watchOptions) run(ctx context.Context) error {
 		return err
 	}
 	var timeline model.Timeline
+	var ofProcesses processes.Timeline
 	first := true
 	for s, err := range cl.Watch(ctx) {
 		if err != nil {
@@ -56,7 +59,12 @@ func (o *watchOptions) run(ctx context.Context) error {
 			o.Out.Message("watching %s as seen by %s (%s)", model.Plural(len(s.Rings)+len(s.PartitionRings), "ring"), s.From,
 				s.Mode)
 		}
-		for _, e := range timeline.Add(s) {
+		events := timeline.Add(s)
+		if o.Out.IsBrief() {
+			events = slices.DeleteFunc(events, func(e model.Event) bool { return processes.IsDetail(s, e.Kind, e.Key) })
+			events = append(ofProcesses.Add(s), events...)
+		}
+		for _, e := range events {
 			if err := o.Out.PrintNext(document.Event(s, e), true); err != nil {
 				return err
 			}

@@ -60,3 +60,25 @@ func TestJournalExplainsTheDrainOfAScaleDown(t *testing.T) {
 		t.Errorf("want the drain once in\n%s", events)
 	}
 }
+
+func TestJournalHasLeasesRolloutsAndLimits(t *testing.T) {
+	testsize.OnlyLong(t)
+	t.Parallel()
+	c := newClusterWithTimeout(t, "8s")
+	front := c.add("query-frontend,querier", "front", "a")
+	c.add("querier", "querier-1", "b")
+	o := newOperator(t, front)
+	o.await("2 ACTIVE", "history", "replay")
+	o.run(0, "", "can-stop", "querier-1", "--wait", "1m", "--hold", "1m", "--holder", "job-17", "--reason", "new kernel")
+	o.run(0, "", "can-stop", "querier-1", "--hold", "2m", "--holder", "job-17", "--renew")
+	o.run(0, "", "can-stop", "querier-1", "--release", "--holder", "job-17")
+	o.run(1, "", "rollout", "querier", "--zone", "b", "--run", "false", "--stable-for", "1s", "--holder", "job-18")
+	o.run(0, "", "tenants", "limit", "single-tenant", "rate_limit_bytes=1000000", "--reason", "a flood")
+	events := strings.Join(strings.Fields(o.run(0, "", "history", "show", "--operations")), " ")
+	for _, event := range []string{" lease - querier-1 - by job-17: new kernel", "release-lease - querier-1 - by job-17",
+		"rollout querier - - by job-18", "rollout-failed querier - - by job-18", ": a flood ("} {
+		if strings.Count(events, event) != 1 {
+			t.Errorf("want %q once in\n%s", event, events)
+		}
+	}
+}

@@ -1,9 +1,8 @@
-package check
+package model_test
 
 import (
 	"testing"
 
-	"github.com/ringctl/ringctl/client/doctor"
 	"github.com/ringctl/ringctl/client/model"
 )
 
@@ -13,7 +12,7 @@ func TestHeadlineIsAsSevereAsEachFinding(t *testing.T) {
 		model.Warning:  "WARNING  writes should work",
 	} {
 		h := model.Headline{Verdict: model.OK, Text: "writes should work"}
-		raiseHeadline(&h, []doctor.Finding{{Severity: severity, Cause: "nothing reads it"}})
+		h.Raise(severity, "nothing reads it")
 		if h.String() != want {
 			t.Errorf("got %q, want %q", h, want)
 		}
