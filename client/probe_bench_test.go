@@ -79,6 +79,7 @@ func BenchmarkStatus(b *testing.B) {
 // BenchmarkProcesses does the work of ringctl processes for 1,000 processes that each respond after 1 ms.
 func BenchmarkProcesses(b *testing.B) {
 	cfg := simulatedCluster(b, 1000, time.Millisecond)
+	cfg.Patient = true
 	for b.Loop() {
 		c, s := readAnew(b, cfg)
 		read := slices.DeleteFunc(c.Processes(b.Context(), s), func(p client.ProcessStatus) bool { return !p.HasMetrics })

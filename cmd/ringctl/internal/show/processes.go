@@ -27,6 +27,7 @@ a copy. A process that has left stays in the list for as long as its tombstone, 
 
 func listProcesses(ctx context.Context, f *cli.Factory) error {
 	f.Cluster.ShowsHeadline = true
+	f.Cluster.ShowsLoad = true // in a large cluster, a quick probe would leave many processes without figures
 	cl, err := f.Cluster.Client(ctx)
 	if err != nil {
 		return err
