@@ -3,6 +3,7 @@ package membership
 import (
 	"errors"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -197,10 +198,10 @@ func (m *partitionRingMetrics) Describe(ch chan<- *prometheus.Desc) { ch <- m.pa
 func (m *partitionRingMetrics) Collect(ch chan<- prometheus.Metric) {
 	counts := map[string]int{}
 	for s := partition.Unknown; s < partition.Deleted; s++ {
-		counts[s.String()] = 0
+		counts[stateLabel(s)] = 0
 	}
 	for _, p := range m.w.Ring().Partitions() {
-		counts[p.State.String()]++
+		counts[stateLabel(p.State)]++
 	}
 	for state, n := range counts {
 		ch <- metric.NewConst(m.partitions, prometheus.GaugeValue, float64(n), state)
@@ -208,3 +209,6 @@ func (m *partitionRingMetrics) Collect(ch chan<- prometheus.Metric) {
 }
 
 func partitionLabel(id int32) string { return strconv.Itoa(int(id)) }
+
+// stateLabel returns the name of a state as Tempo's alerts and autoscalers select it, such as "Active".
+func stateLabel(s partition.State) string { return strings.TrimPrefix(s.String(), "Partition") }

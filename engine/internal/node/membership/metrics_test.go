@@ -37,10 +37,10 @@ func TestMetrics(t *testing.T) {
 		want := `
 # HELP tempo_partition_ring_partitions Partitions by state.
 # TYPE tempo_partition_ring_partitions gauge
-tempo_partition_ring_partitions{name="livestore",state="PartitionActive"} 1
-tempo_partition_ring_partitions{name="livestore",state="PartitionInactive"} 0
-tempo_partition_ring_partitions{name="livestore",state="PartitionPending"} 0
-tempo_partition_ring_partitions{name="livestore",state="PartitionUnknown"} 0
+tempo_partition_ring_partitions{name="livestore",state="Active"} 1
+tempo_partition_ring_partitions{name="livestore",state="Inactive"} 0
+tempo_partition_ring_partitions{name="livestore",state="Pending"} 0
+tempo_partition_ring_partitions{name="livestore",state="Unknown"} 0
 # HELP tempo_ring_auto_forgotten_members_total Instances without heartbeats that this one has removed.
 # TYPE tempo_ring_auto_forgotten_members_total counter
 tempo_ring_auto_forgotten_members_total{name="ingester"} 0
