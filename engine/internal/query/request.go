@@ -215,8 +215,6 @@ type Job struct {
 	Blocks []string // ids of the blocks to read
 	// Summaries names summaries that may spare reading some of Blocks. The response is the same without them.
 	Summaries []string
-	// FixedList says that the query-frontend runs the previous release, which ignores [Response.MaxListAge].
-	FixedList bool
 }
 
 // Response is the complete or partial result of a request. The field that corresponds to the request's is set.

@@ -37,7 +37,7 @@ func checkVersion(version uint32) error {
 func encodeJob(job *query.Job) *peerpb.JobRequest {
 	return &peerpb.JobRequest{
 		Request: encodeRequest(&job.Request, peerpb.Role_ROLE_UNSPECIFIED),
-		Recent:  job.Recent, Blocks: job.Blocks, Summaries: job.Summaries, RenewsList: !job.FixedList,
+		Recent:  job.Recent, Blocks: job.Blocks, Summaries: job.Summaries, RenewsList: true,
 	}
 }
 

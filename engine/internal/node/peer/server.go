@@ -123,7 +123,6 @@ func (s querierServer) RunJob(ctx context.Context, r *peerpb.JobRequest) (*peerp
 	}
 	return s.c.serveQuery(ctx, r.GetRequest(), func(ctx context.Context, q *query.Request) (*query.Response, error) {
 		job := &query.Job{Request: *q, Recent: r.GetRecent(), Blocks: r.GetBlocks(), Summaries: r.GetSummaries()}
-		job.FixedList = !r.GetRenewsList()
 		return s.c.querier.RunJob(ctx, job)
 	})
 }

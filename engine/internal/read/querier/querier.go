@@ -104,9 +104,6 @@ func (q *Querier) RunJob(ctx context.Context, job *query.Job) (*query.Response, 
 		here = q.evaluateHere(ctx, &early, last)
 	}
 	g.addAll(here)
-	if job.FixedList && g.verdict.maxListAge > 0 {
-		g.miss([]gap.Gap{gap.New(gap.Unlisted, "the last blocks of replicas that have stopped; upgrade the query-frontend")})
-	}
 	rest := executor.NewQuery(&job.Request, q.blocks, nil)
 	rest.Open(ctx, without(late, g.own), dedup.UseAll)
 	q.evaluate(ctx, rest, g)
@@ -253,7 +250,8 @@ func (g *merger) fail(code gap.Code, subject string, err error) {
 func (g *merger) miss(gaps []gap.Gap, errs ...error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.gaps, g.errs = append(g.gaps, gaps...), append(g.errs, errs...)
+	g.gaps = append(g.gaps, gaps...)
+	g.errs = append(g.errs, errs...)
 }
 
 // final reports whether an error ends the request: it is wrong, over a limit, or there is no memory for it now.
@@ -279,7 +277,8 @@ func (g *merger) response(ctx context.Context) (*query.Response, error) {
 		g.sum = g.q.EmptyResponse()
 	}
 	g.verdict.add(verdict{maxListAge: g.sum.MaxListAge})
-	g.sum.MaxListAge, g.sum.Heard = g.verdict.maxListAge, nil
+	g.sum.MaxListAge = g.verdict.maxListAge
+	g.sum.Heard = nil
 	g.sum.AddGaps(g.gaps...)
 	g.sum.Late = query.MergeTimes(g.sum.Late, g.late)
 	return g.sum, nil

@@ -1127,7 +1127,7 @@ type JobRequest struct {
 	Recent        bool                   `protobuf:"varint,2,opt,name=recent,proto3" json:"recent,omitempty"`
 	Blocks        []string               `protobuf:"bytes,3,rep,name=blocks,proto3" json:"blocks,omitempty"`
 	Summaries     []string               `protobuf:"bytes,4,rep,name=summaries,proto3" json:"summaries,omitempty"`                      // may be ignored
-	RenewsList    bool                   `protobuf:"varint,5,opt,name=renews_list,json=renewsList,proto3" json:"renews_list,omitempty"` // the opposite of query.Job.FixedList
+	RenewsList    bool                   `protobuf:"varint,5,opt,name=renews_list,json=renewsList,proto3" json:"renews_list,omitempty"` // always set, because release 0.8.0 marks results otherwise
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
