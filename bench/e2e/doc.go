@@ -26,7 +26,7 @@
 // if a count is wrong, or if a step does not end within ten minutes. With -overload, a last step raises the spans and
 // the queries for a minute.
 //
-// With -merges, three ingesters store -spans in one hour of one tenant. One worker, two workers, and one worker with
+// With -merges, three ingesters store -spans in one hour of one tenant. A worker with one core and a worker with
 // two cores then each merge a copy of these blocks. The run fails unless a count of the result is exact.
 //
 // With -hours, three replicas store a load of that many hours, and new processes draw charts of it with and without

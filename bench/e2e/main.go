@@ -82,7 +82,7 @@ func main() {
 	flag.StringVar(&c.traffic, "traffic", "",
 		"measure only the bytes of these `CLUSTERS` with and without compression; they are written as for -growth")
 	flag.IntVar(&c.overload, "overload", 0, "with -restart, end with a minute of `N` spans a second")
-	flag.BoolVar(&c.merges, "merges", false, "measure only how long one and two workers take to merge -spans of one hour")
+	flag.BoolVar(&c.merges, "merges", false, "measure only how long a worker takes to merge -spans of one hour")
 	flag.StringVar(&c.interfaces.rows, "interfaces", "",
 		"measure only the interfaces whose names match `REGEXP`, such as . for all, at round trips of 1 and 150 ms")
 	c.interfaces.roundTrips = []time.Duration{time.Millisecond, 150 * time.Millisecond}

@@ -31,12 +31,12 @@ const (
 	defaultBlockSpans  = 1 << 17
 	defaultMergedSpans = 20_000_000
 	mergeTenant        = "single-tenant"
-	mergesHeader       = "| workers | cores and merges of each | seconds | times the first | CPU, s | blocks |\n" +
-		"|---|---|---|---|---|---|\n"
+	mergesHeader       = "| cores and merges | seconds | times the first | CPU, s | blocks |\n" +
+		"|---|---|---|---|---|\n"
 )
 
-// measureMerges lets three ingesters store one hour of a tenant, and then prints how long each team of workers takes to
-// merge a copy of these blocks. It fails unless a count of the merged blocks is exact.
+// measureMerges lets three ingesters store one hour of a tenant, and then prints how long a worker with one and with two cores takes
+// to merge a copy of these blocks. It fails unless a count of the merged blocks is exact.
 func measureMerges(ctx context.Context, c config, out io.Writer) error {
 	if c.spans < 1 || c.block < 1 {
 		return errors.New("-spans and -block must be above 0")
@@ -48,17 +48,16 @@ func measureMerges(ctx context.Context, c config, out io.Writer) error {
 	}
 	fmt.Fprint(out, mergesHeader)
 	var first time.Duration
-	for _, team := range []struct{ workers, cores int }{{1, 1}, {2, 1}, {1, 2}} {
+	for _, cores := range []int{1, 2} {
 		r := &mergeRun{c: c, hour: hour, spans: spans}
-		if err := r.measure(ctx, stored, team.workers, team.cores); err != nil {
-			return fmt.Errorf("%d workers with %d cores: %w\nthe log ends with\n%s",
-				team.workers, team.cores, err, r.server.logEnd())
+		if err := r.measure(ctx, stored, cores); err != nil {
+			return fmt.Errorf("a worker with %d cores: %w\nthe log ends with\n%s", cores, err, r.server.logEnd())
 		}
 		if first == 0 {
 			first = r.took
 		}
-		fmt.Fprintf(out, "| %d | %d | %.1f | %.2f | %.1f | %d |\n",
-			team.workers, team.cores, r.took.Seconds(), r.took.Seconds()/first.Seconds(), r.cpu.Seconds(), r.blocks)
+		fmt.Fprintf(out, "| %d | %.1f | %.2f | %.1f | %d |\n",
+			cores, r.took.Seconds(), r.took.Seconds()/first.Seconds(), r.cpu.Seconds(), r.blocks)
 	}
 	return nil
 }
@@ -108,7 +107,7 @@ func storeCopies(ctx context.Context, c config, hour time.Time) (dir string, spa
 	})
 }
 
-// mergeRun measures one team of workers.
+// mergeRun measures one worker.
 type mergeRun struct {
 	c      config
 	hour   time.Time
@@ -119,15 +118,14 @@ type mergeRun struct {
 	blocks    int
 }
 
-func (r *mergeRun) measure(ctx context.Context, stored string, workers, cores int) error {
+func (r *mergeRun) measure(ctx context.Context, stored string, cores int) error {
 	s := &r.server
 	defer s.kill()
 	r.c.env = []string{fmt.Sprint("GOMAXPROCS=", cores)}
-	targets := append(slices.Repeat([]string{"backend-worker"}, workers), "querier", "query-frontend")
-	if err := s.startForMerges(ctx, r.c, cores, targets...); err != nil {
+	if err := s.startForMerges(ctx, r.c, cores, "backend-worker", "querier", "query-frontend"); err != nil {
 		return err
 	}
-	team := &server{processes: s.processes[:workers], data: s.data}
+	team := &server{processes: s.processes[:1], data: s.data}
 	staged := filepath.Join(filepath.Dir(s.data), "staged") // the workers must find all blocks at once
 	if err := os.CopyFS(staged, os.DirFS(stored)); err != nil {
 		return err
