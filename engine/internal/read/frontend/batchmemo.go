@@ -123,7 +123,8 @@ func (m *batchMemo) add(tenantID string, batches map[uint64]checkedBatch, now ti
 }
 
 func (m *batchMemo) sweep(now time.Time, maxAge time.Duration) {
-	m.swept, m.sets = now, nil
+	m.swept = now
+	m.sets = nil
 	maps.DeleteFunc(m.tenants, func(_ string, batches map[uint64]checkedBatch) bool {
 		for place, b := range batches {
 			if now.Sub(b.at).Abs() > maxAge {

@@ -73,7 +73,8 @@ type dispatcher struct {
 
 func (d *dispatcher) start(ctx context.Context) {
 	for ; d.next < len(d.plan.jobs) && d.running < d.width; d.next, d.running = d.next+1, d.running+1 {
-		i, job := d.next, &d.m.jobs[d.next]
+		i := d.next
+		job := &d.m.jobs[d.next]
 		job.memory = d.s.results.Part()
 		ctx, cancel := context.WithCancel(budget.NewContext(ctx, job.memory))
 		d.cancels = append(d.cancels, cancel)
@@ -101,7 +102,8 @@ func (d *dispatcher) end(ctx context.Context, i int) error {
 	}
 	if d.running == 0 {
 		d.m.discardUnmerged()
-		d.next, d.width = d.m.merged, 1
+		d.next = d.m.merged
+		d.width = 1
 		return d.stopped
 	}
 	return nil
@@ -182,7 +184,8 @@ func (m *merger) merge(job *jobResult) error {
 	}()
 	switch {
 	case job.err != nil:
-		m.gaps, m.failure = append(m.gaps, jobGap("", job.err)), job.err
+		m.gaps = append(m.gaps, jobGap("", job.err))
+		m.failure = job.err
 	case m.sum == nil:
 		m.sum = job.response
 	default:

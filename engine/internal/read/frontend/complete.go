@@ -59,7 +59,8 @@ func (w timeRange) mayCut(traces []search.Trace) bool {
 // streamCompleteTraces makes the next runs complete each trace before they send it in a partial result. Grafana keeps
 // the first version of a trace that it gets, so a later one could not correct its root or its counts.
 func (s *session) streamCompleteTraces(req query.Request, w timeRange) (end func()) {
-	send, seen := s.onPartial, map[trace.ID]bool{}
+	send := s.onPartial
+	seen := map[trace.ID]bool{}
 	if send == nil {
 		return func() {}
 	}
@@ -68,7 +69,8 @@ func (s *session) streamCompleteTraces(req query.Request, w timeRange) (end func
 		part.Response = &query.Response{Search: &search.Result{Stats: sum.Search.Stats}}
 		for _, t := range sum.Search.Traces {
 			if !seen[t.ID] {
-				seen[t.ID], part.Search.Traces = true, append(part.Search.Traces, t)
+				seen[t.ID] = true
+				part.Search.Traces = append(part.Search.Traces, t)
 			}
 		}
 		if err := s.completeTraces(req, w, &part); err != nil {
@@ -105,7 +107,8 @@ func (s *session) completeBatch(req query.Request, w timeRange, found *result, t
 	matches, err := s.searchTraces(*req.Search, w, grown, found)
 	for _, match := range matches {
 		if t := grown[match.ID]; t != nil {
-			t.Sets, t.Unsure = match.Sets, match.Unsure
+			t.Sets = match.Sets
+			t.Unsure = match.Unsure
 		}
 	}
 	return err
@@ -135,7 +138,9 @@ func (s *session) searchTraces(req search.Request, w timeRange, traces map[trace
 func (s *session) searchSome(
 	req search.Request, whole bool, w timeRange, traces map[trace.ID]*search.Trace, sum *result,
 ) ([]search.Trace, error) {
-	req.Start, req.End, req.Limit = 0, 0, len(traces) // a part of a trace may lie outside of the range
+	req.Start = 0
+	req.End = 0
+	req.Limit = len(traces) // a part of a trace may lie outside of the range
 	for id := range traces {
 		req.IDs = append(req.IDs, dedup.IDRange{First: id, Last: id})
 	}

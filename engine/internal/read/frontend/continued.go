@@ -70,7 +70,8 @@ func newContinuation(req query.Request, recent, old []Block, summaries []string,
 		summarized := slices.DeleteFunc(slices.Clone(c.far), isScanned)
 		c.far = slices.DeleteFunc(c.far, func(b Block) bool { return !isScanned(b) })
 		linked, apart := splitBySharing(summarized, slices.Concat(c.boundary, c.far))
-		c.far, c.apart = append(c.far, linked...), apart
+		c.far = append(c.far, linked...)
+		c.apart = apart
 	}
 	return c
 }
@@ -82,7 +83,8 @@ func splitBySharing(blocks, others []Block) (linked, rest []Block) {
 		rest = slices.DeleteFunc(rest, func(b Block) bool {
 			shares := b.mayShareSpans(&queue[0])
 			if shares {
-				linked, queue = append(linked, b), append(queue, b)
+				linked = append(linked, b)
+				queue = append(queue, b)
 			}
 			return shares
 		})
@@ -137,7 +139,8 @@ func (l *locator) checkBatches(ctx context.Context, c *continuation, open query.
 		before := checkedBlocks{c.known[b.Key].blocks, b.InBlock}
 		groups[before] = append(groups[before], b)
 	}
-	kinds, lookups := slices.Collect(maps.Keys(groups)), []lookup{}
+	kinds := slices.Collect(maps.Keys(groups))
+	lookups := []lookup{}
 	for _, before := range kinds {
 		var lists [][]trace.ID
 		for _, b := range groups[before] {
@@ -151,7 +154,8 @@ func (l *locator) checkBatches(ctx context.Context, c *continuation, open query.
 	if err != nil {
 		return open, err
 	}
-	learned, stay := map[uint64]checkedBatch{}, map[bool][][]trace.ID{false: {open.Held}, true: {open.InBlocks}}
+	learned := map[uint64]checkedBatch{}
+	stay := map[bool][][]trace.ID{false: {open.Held}, true: {open.InBlocks}}
 	for i, before := range kinds {
 		inOld := found[i].traces()
 		now := checkedBlocks{l.s.f.batches.union(before.blocks, lookups[i].blocks), before.inBlock}
@@ -183,7 +187,8 @@ func commonIDs(a, b []trace.ID) (both []trace.ID) {
 // checkContinued takes the response of the first job in the first round. It returns errContinued if one of its open
 // traces is continued, and errUnchecked if it cannot tell yet.
 func (s *session) checkContinued(ctx context.Context, p *jobPlan, response *query.Response, queriers []string) error {
-	c, listed := p.continuation, response.Open
+	c := p.continuation
+	listed := response.Open
 	if c == nil || p.late.continued {
 		return nil
 	}
@@ -221,10 +226,12 @@ func (s *session) checkContinued(ctx context.Context, p *jobPlan, response *quer
 
 // runContinued runs the steps 2 and 3 of the second round. The merger has the result of step 1.
 func (s *session) runContinued(ctx context.Context, p *jobPlan, m *merger, queriers []string) error {
-	c, old := p.continuation, slices.Concat(p.continuation.boundary, p.continuation.far)
+	c := p.continuation
+	old := slices.Concat(p.continuation.boundary, p.continuation.far)
 	var open []trace.ID
 	if m.sum != nil {
-		open, m.sum.Open = m.sum.Open.All(), query.OpenTraces{}
+		open = m.sum.Open.All()
+		m.sum.Open = query.OpenTraces{}
 	}
 	l := s.locatorFor(p, queriers, m.sum)
 	found, err := l.locate(ctx, lookup{ids: open, blocks: old})
@@ -240,7 +247,8 @@ func (s *session) runContinued(ctx context.Context, p *jobPlan, m *merger, queri
 	shares := len(p.jobs)
 	if len(c.apart) > 0 {
 		job := &query.Job{Request: c.req, Blocks: blockIDs(c.apart), Summaries: c.summaries}
-		job.RecentBlocks, job.BoundaryBlocks = nil, nil
+		job.RecentBlocks = nil
+		job.BoundaryBlocks = nil
 		p.jobs = append(p.jobs, job)
 	}
 	if len(open) > 0 {
@@ -259,7 +267,9 @@ func jobForOpenTraces(first *query.Job, open []trace.ID, blocks []string) *query
 	}
 	job := &query.Job{Request: *withinIDs(&first.Request, ids), Recent: true}
 	job.RecentBlocks = slices.Concat(first.RecentBlocks, blocks)
-	job.BoundaryBlocks, job.Open, job.Late = nil, nil, nil
+	job.BoundaryBlocks = nil
+	job.Open = nil
+	job.Late = nil
 	return job
 }
 
@@ -311,7 +321,9 @@ func (l *locator) locate(ctx context.Context, lookups ...lookup) ([]locations, e
 	defer memory.Release()
 	ctx, cancel := context.WithCancel(budget.NewContext(ctx, memory))
 	defer cancel()
-	found, done, running := make([]locations, len(lookups)), make(chan *lookupJob, len(lookups)*len(shares)), 0
+	found := make([]locations, len(lookups))
+	done := make(chan *lookupJob, len(lookups)*len(shares))
+	running := 0
 	for i, x := range lookups {
 		found[i] = locations{}
 		for n, share := range shares {
@@ -325,7 +337,8 @@ func (l *locator) locate(ctx context.Context, lookups ...lookup) ([]locations, e
 			job.Tenant = l.tenant
 			job.Blocks = blockIDs(x.blocks)
 			job.Search = &search.Request{Query: "{ false }", Tenant: job.Tenant, Limit: 1}
-			job.Search.Start, job.Search.End = x.within.start, x.within.end
+			job.Search.Start = x.within.start
+			job.Search.End = x.within.end
 			preferred := querierOfShare(n, len(shares), l.firstBlock, l.queriers)
 			running++
 			l.s.startJob(

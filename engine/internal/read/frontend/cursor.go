@@ -48,7 +48,8 @@ func (s *session) nextCursor(req *search.Request, page []search.Trace) string {
 	if req.Order == "" || len(page) == 0 || len(page) < req.Limit {
 		return ""
 	}
-	hash, last := s.searchHash(req), req.Order.Position(&page[len(page)-1])
+	hash := s.searchHash(req)
+	last := req.Order.Position(&page[len(page)-1])
 	b := binary.BigEndian.AppendUint64(hash[:], uint64(last.Key))
 	return base64.RawURLEncoding.EncodeToString(append(b, last.ID[:]...))
 }

@@ -14,7 +14,8 @@ import (
 // type. A status code that is 200 in one service and "200" in another is enough for that. Its requests look like
 // those of any other program, so every client gets these types.
 func unifyTypes(traces []search.Trace) {
-	kinds, mixed := map[string]trace.ValueKind{}, map[string]bool{}
+	kinds := map[string]trace.ValueKind{}
+	mixed := map[string]bool{}
 	eachAttributeList(traces, func(attrs *[]eval.Attribute) {
 		*attrs = withPlainValues(*attrs)
 		for _, a := range *attrs {

@@ -115,7 +115,9 @@ func (t *textStream) end(b []byte) error { return t.response.send(t.contentType,
 // acceptsGzip parses an Accept-Encoding header (RFC 9110, section 12.5.3). gzip may be named or matched by the asterisk,
 // and must not have a lower weight than identity.
 func acceptsGzip(header string) bool {
-	gzip, identity, others := -1.0, 0.0, 0.0
+	gzip := -1.0
+	identity := 0.0
+	others := 0.0
 	for option := range strings.SplitSeq(header, ",") {
 		name, parameter, _ := strings.Cut(option, ";")
 		weight := 1.0

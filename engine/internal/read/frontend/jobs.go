@@ -68,7 +68,8 @@ type jobPlan struct {
 
 // plan divides the request of one tenant into jobs.
 func (s *session) plan(req query.Request, w timeRange, queriers []string, late lateness) jobPlan {
-	f, p := s.f, jobPlan{late: late, listedAt: s.f.now()}
+	f := s.f
+	p := jobPlan{late: late, listedAt: s.f.now()}
 	if f.cfg.Listing != nil { // before the list, which may then only be newer
 		p.completeAt = f.cfg.Listing.CompleteAt(req.Tenant)
 	}
@@ -105,7 +106,8 @@ func (s *session) plan(req query.Request, w timeRange, queriers []string, late l
 	}
 
 	first := &query.Job{Request: req, Recent: true}
-	first.Inputs, first.Late = inputs, check
+	first.Inputs = inputs
+	first.Late = check
 	for _, b := range listed { // invariant 1: also blocks that are not read, whose spans the request does not want
 		first.ExcludedBlocks = append(append(first.ExcludedBlocks, b.ID), b.Replaces...)
 	}
@@ -126,9 +128,11 @@ func (s *session) plan(req query.Request, w timeRange, queriers []string, late l
 		p.jobs, p.byID = divideCounting(req, recent, [][]Block{blocks})
 		p.jobs[0].Summaries = summaries
 	case summaries != nil:
-		first.Blocks, first.Summaries = blockIDs(blocks), summaries
+		first.Blocks = blockIDs(blocks)
+		first.Summaries = summaries
 	case req.WholeTraces && (n > 1 || (cached && len(blocks) > 0)): // invariant 5
-		p.jobs, p.byID = divideByID(req, blocks, n), true
+		p.jobs = divideByID(req, blocks, n)
+		p.byID = true
 	case req.WholeTraces || !severalPlaces: // one place sees all copies and all parts
 		first.Blocks = blockIDs(blocks)
 	case req.Metrics != nil: // invariant 4
@@ -256,9 +260,11 @@ func sizeOf(blocks []Block) (bytes int64) {
 // jobCount returns the number of jobs for the blocks. A single querier evaluates everything at once, unless the client
 // wants partial results; whole traces then stay together, because the querier also reads the recent data.
 func (s *session) jobCount(req *query.Request, blocks, queriers int) int {
-	perQuerier, perJob := jobsPerQuerier, blocksPerJob
+	perQuerier := jobsPerQuerier
+	perJob := blocksPerJob
 	if s.onPartial != nil {
-		perQuerier, perJob = jobsPerQuerierStreaming, blocksPerJobStreaming
+		perQuerier = jobsPerQuerierStreaming
+		perJob = blocksPerJobStreaming
 	}
 	if queriers == 1 && (s.onPartial == nil || req.WholeTraces) {
 		return 1
@@ -272,7 +278,8 @@ func (s *session) jobCount(req *query.Request, blocks, queriers int) int {
 
 // groupByTime divides the blocks, newest first, into up to n groups of similar size.
 func groupByTime(blocks []Block, n int) (groups [][]Block) {
-	total, size := sizeOf(blocks), int64(0)
+	total := sizeOf(blocks)
+	size := int64(0)
 	for _, b := range blocks {
 		if len(groups) < n && size >= total*int64(len(groups))/int64(n) {
 			groups = append(groups, nil)
@@ -288,11 +295,13 @@ func groupByTime(blocks []Block, n int) (groups [][]Block) {
 // that more than doubles the blocks to open, the jobs share the blocks by trace id instead.
 func divideCounting(req query.Request, recent []Block, groups [][]Block) (jobs []*query.Job, byID bool) {
 	req = *req.WithTokens(nil, []ring.TokenRange{})
-	earlier, compared := slices.Clone(recent), 0
+	earlier := slices.Clone(recent)
+	compared := 0
 	for _, group := range groups {
 		req.RecentBlocks = blockIDs(overlapping(earlier, group))
 		jobs = append(jobs, &query.Job{Request: req, Blocks: blockIDs(group)})
-		earlier, compared = append(earlier, group...), compared+len(req.RecentBlocks)
+		earlier = append(earlier, group...)
+		compared = compared + len(req.RecentBlocks)
 	}
 	if compared <= len(earlier) {
 		return jobs, false

@@ -100,6 +100,7 @@ func (p *jobPlan) checkLate(response *query.Response) error {
 		response.AddGaps(gap.New(gap.Inconsistent, "spans that were sent again may count twice while old spans arrive"))
 		return nil
 	}
-	p.late.times, p.late.rounds = query.MergeTimes(p.late.times, response.Late), p.late.rounds+1
+	p.late.times = query.MergeTimes(p.late.times, response.Late)
+	p.late.rounds = p.late.rounds + 1
 	return errLate
 }

@@ -26,14 +26,16 @@ type readLimits struct {
 }
 
 func (f *Frontend) limitsOf(tenants []string) readLimits {
-	search, metrics := rangeLimit{f.cfg.MaxSearch, "query_frontend.max_duration"}, rangeLimit{f.cfg.MaxMetrics, "query_frontend.metrics_max_duration"}
+	search := rangeLimit{f.cfg.MaxSearch, "query_frontend.max_duration"}
+	metrics := rangeLimit{f.cfg.MaxMetrics, "query_frontend.metrics_max_duration"}
 	var r readLimits
 	for i, id := range tenants {
 		l := f.cfg.Limits(id)
 		ownSearch := search.override(l.Read.MaxSearchDuration, "read.max_search_duration")
 		ownMetrics := metrics.override(l.Read.MaxMetricsDuration, "read.max_metrics_duration")
 		if i == 0 {
-			r.search, r.metrics = ownSearch, ownMetrics
+			r.search = ownSearch
+			r.metrics = ownMetrics
 		}
 		r.search, r.metrics = r.search.stricter(ownSearch), r.metrics.stricter(ownMetrics)
 		r.tenantMetrics = r.tenantMetrics.stricter(rangeLimit{l.Read.MaxMetricsDuration.Std(), ownMetrics.key})

@@ -106,7 +106,8 @@ func (m *metricsResult) sendRange(send func(*tempopb.QueryRangeResponse) error) 
 		out.Status, out.Message = m.status()
 		return out
 	}
-	out, size := newMessage(), 0
+	out := newMessage()
+	size := 0
 	for i := range m.Series {
 		series := m.seriesMessage(&m.Series[i])
 		n := 1 + protowire.SizeBytes(proto.Size(series))
@@ -114,9 +115,11 @@ func (m *metricsResult) sendRange(send func(*tempopb.QueryRangeResponse) error) 
 			if err := send(out); err != nil {
 				return err
 			}
-			out, size = newMessage(), 0
+			out = newMessage()
+			size = 0
 		}
-		out.Series, size = append(out.Series, series), size+n
+		out.Series = append(out.Series, series)
+		size = size + n
 	}
 	return send(out)
 }

@@ -90,7 +90,10 @@ func (s *session) queryMetrics(req metrics.Request, w timeRange, onPartial func(
 	case len(req.Query) > maxQueryText:
 		return nil, badRequest("the query has %d bytes; the limit is %d", len(req.Query), maxQueryText)
 	}
-	req.Start, req.End, req.Tally, req.StopAtLimit = w.start, w.end, true, s.refusePartial
+	req.Start = w.start
+	req.End = w.end
+	req.Tally = true
+	req.StopAtLimit = s.refusePartial
 	if req.Exemplars == 0 && !req.Instant {
 		req.Exemplars = metrics.MaxExemplars
 	}
@@ -116,7 +119,8 @@ func (s *session) queryMetrics(req metrics.Request, w timeRange, onPartial func(
 	w.start, w.end = plan.Range()
 	countsWholeSteps := !req.Instant && !plan.Compares()
 	if s.f.cfg.CachedJobs && countsWholeSteps && req.Step > 0 && (w.end-w.start)/req.Step <= metrics.MaxIntervals {
-		req.Start, req.End = w.start+req.Step, w.end // ranges with the same steps have the same jobs
+		req.Start = w.start + req.Step
+		req.End = w.end // ranges with the same steps have the same jobs
 	}
 	found, err := s.run(query.Request{Metrics: &req}, w)
 	if err == nil && found.Metrics != nil {

@@ -65,7 +65,8 @@ func (s *session) searchNewest(req query.Request, w timeRange) *result {
 func endingBefore(blocks []Block, t int64) (n int, end int64) {
 	for _, b := range blocks {
 		if b.End < t {
-			n, end = n+1, max(end, b.End)
+			n = n + 1
+			end = max(end, b.End)
 		}
 	}
 	return n, end

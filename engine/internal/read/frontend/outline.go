@@ -119,7 +119,8 @@ func (o *outliner) Span(raw []byte) error {
 // nest puts each span into its parent, in the order of their start.
 func (o *outliner) nest() {
 	slices.SortStableFunc(o.all, func(a, b *outlineSpan) int { return cmp.Compare(a.start, b.start) })
-	children, known := map[trace.SpanID][]*outlineSpan{}, map[trace.SpanID]bool{}
+	children := map[trace.SpanID][]*outlineSpan{}
+	known := map[trace.SpanID]bool{}
 	for _, s := range o.all {
 		s.Offset = milliseconds(o.all[0].start, s.start)
 		children[s.parent] = append(children[s.parent], s)

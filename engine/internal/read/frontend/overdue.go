@@ -25,8 +25,11 @@ const catchUpTimeout = 5 * time.Second
 // That happens if the job takes long, or if a replica says that it needs a newer list, as a live-store does that has
 // just begun to read from Kafka. The response still holds if the newer list has no further block.
 func (s *session) checkOverdue(ctx context.Context, p *jobPlan, first *jobResult) error {
-	job, now := p.jobs[0], s.f.now()
-	limit, took, maxAge := s.f.cfg.ReplicasKeepFor, now.Sub(p.listedAt), first.response.MaxListAge
+	job := p.jobs[0]
+	now := s.f.now()
+	limit := s.f.cfg.ReplicasKeepFor
+	took := now.Sub(p.listedAt)
+	maxAge := first.response.MaxListAge
 	isBehind := maxAge > 0 && p.completeAt.Before(now.Add(-maxAge))
 	if !isBehind && (limit <= 0 || took <= limit) {
 		return nil

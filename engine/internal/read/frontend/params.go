@@ -51,7 +51,8 @@ const lastSecond = 1 << 33
 
 // seconds parses start and end in Unix seconds. A bound that is missing, empty or 0 is open.
 func (p *params) seconds() timeRange {
-	start, end := p.Get("start"), p.Get("end")
+	start := p.Get("start")
+	end := p.Get("end")
 	s, err1 := strconv.ParseInt(cmp.Or(start, "0"), 10, 64)
 	e, err2 := strconv.ParseInt(cmp.Or(end, "0"), 10, 64)
 	if err1 != nil || err2 != nil || s < 0 || e < 0 || s > lastSecond || e > lastSecond {

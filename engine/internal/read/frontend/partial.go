@@ -28,7 +28,8 @@ func (s *session) choosePartial(choice string) error {
 	if err != nil {
 		return badRequest("%s or %s is %q: want true or false", partialParam, partialHeader, choice)
 	}
-	s.refusePartial, s.chosePartial = !allow, true
+	s.refusePartial = !allow
+	s.chosePartial = true
 	return nil
 }
 
@@ -43,14 +44,17 @@ func (s *session) refuses(g gap.Gap) bool {
 
 // checkComplete returns an error for a partial result that the client must not get.
 func (s *session) checkComplete(r *result) error {
-	missing, gaps := r.missing(), r.Gaps()
+	missing := r.missing()
+	gaps := r.Gaps()
 	if !s.refusePartial || !slices.ContainsFunc(gaps, s.refuses) {
 		return nil
 	}
 	s.countPartial(missing)
-	code, advice := codes.Unavailable, "retry"
+	code := codes.Unavailable
+	advice := "retry"
 	if slices.ContainsFunc(gaps, func(g gap.Gap) bool { return g.Code == gap.Limit }) { // a retry would reach it again
-		code, advice = codes.ResourceExhausted, "narrow the query"
+		code = codes.ResourceExhausted
+		advice = "narrow the query"
 	}
 	return status.Errorf(code,
 		"the result would be partial; %s, or accept a partial result with %s=true or the override "+

@@ -68,14 +68,16 @@ func appendAsJSON(b []byte, v *trace.Value) []byte {
 	case trace.KindArray:
 		b = append(b, '[')
 		for element := range v.Elements() {
-			b, separator = appendAsJSON(append(b, separator...), &element), ","
+			b = appendAsJSON(append(b, separator...), &element)
+			separator = ","
 		}
 		return append(b, ']')
 	case trace.KindMap:
 		b = append(b, '{')
 		for entry := range v.Entries() {
 			b = appendString(append(b, separator...), entry.Key)
-			b, separator = appendAsJSON(append(b, ':'), &entry.Value), ","
+			b = appendAsJSON(append(b, ':'), &entry.Value)
+			separator = ","
 		}
 		return append(b, '}')
 	default:

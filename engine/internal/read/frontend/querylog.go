@@ -31,7 +31,9 @@ func (s *session) logQuery(p *querytrack.Progress, err error) {
 	if !s.f.cfg.LogQueries && len(s.f.cfg.LogHeaders) == 0 {
 		return
 	}
-	q, message, status := s.query, s.logMessage, 200
+	q := s.query
+	message := s.logMessage
+	status := 200
 	if message == "" {
 		message = "query refused"
 	}

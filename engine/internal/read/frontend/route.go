@@ -76,13 +76,16 @@ func withoutRange(req query.Request) query.Request {
 	switch {
 	case req.Search != nil:
 		req.Search = new(*req.Search)
-		req.Search.Start, req.Search.End = 0, 0
+		req.Search.Start = 0
+		req.Search.End = 0
 	case req.Tags != nil:
 		req.Tags = new(*req.Tags)
-		req.Tags.Start, req.Tags.End = 0, 0
+		req.Tags.Start = 0
+		req.Tags.End = 0
 	case req.TagValues != nil:
 		req.TagValues = new(*req.TagValues)
-		req.TagValues.Start, req.TagValues.End = 0, 0
+		req.TagValues.Start = 0
+		req.TagValues.End = 0
 	}
 	return req
 }
@@ -128,11 +131,13 @@ func (f *Frontend) runOnAny(
 		queriers = slices.DeleteFunc(queriers, func(a string) bool { return a == addr })
 		switch {
 		case errors.Is(err, errSuspect):
-			suspect, mayLeave = addr, false
+			suspect = addr
+			mayLeave = false
 		case status.Code(err) != codes.Unavailable, len(queriers) == 0 && suspect == "":
 			return response, err
 		case len(queriers) == 0:
-			queriers, suspect = []string{suspect}, ""
+			queriers = []string{suspect}
+			suspect = ""
 		}
 	}
 }

@@ -63,7 +63,8 @@ func (s *session) searchPage(req search.Request, w timeRange, cursor string) (*r
 		return nil, err
 	}
 	s.boundOpenRange(w, false)
-	req.Start, req.End = w.start, w.end
+	req.Start = w.start
+	req.End = w.end
 	plan, err := search.Prepare(req) // reports an invalid query even without queriers
 	if err != nil {
 		return nil, err
@@ -128,9 +129,11 @@ func appendTraceResult(b []byte, t *search.Trace, padID bool) []byte {
 	} else {
 		b = appendShortHex(b, t.ID[:])
 	}
-	service, name := t.RootService, t.RootName
+	service := t.RootService
+	name := t.RootName
 	if !t.HasRoot {
-		service, name = noRoot, ""
+		service = noRoot
+		name = ""
 	}
 	b = appendString(append(b, `","rootServiceName":`...), shortName(service))
 	if name != "" {

@@ -79,13 +79,15 @@ func (t *spanTree) isShared(s treeSpan) bool {
 
 // separate changes the IDs of shared server spans, and the parents that follow from that.
 func (t *spanTree) separate() {
-	byStart, used := make([]*treeSpan, len(t.spans)), map[uint64]bool{0: true}
+	byStart := make([]*treeSpan, len(t.spans))
+	used := map[uint64]bool{0: true}
 	for i := range t.spans {
 		s := &t.spans[i]
 		byStart[i], used[s.id], used[s.parent] = s, true, true
 	}
 	slices.SortStableFunc(byStart, func(a, b *treeSpan) int { return cmp.Compare(a.start, b.start) })
-	parents, next := parentsOf(byStart), uint64(0)
+	parents := parentsOf(byStart)
+	next := uint64(0)
 	for _, s := range byStart {
 		if t.isShared(*s) {
 			for used[next] {
@@ -104,14 +106,19 @@ func (t *spanTree) separate() {
 // parentsOf returns the parent of each span, nil if the trace does not have it.
 func parentsOf(spans []*treeSpan) []*treeSpan {
 	n := len(spans)
-	ids, parentIDs, kinds := make([]uint64, n), make([]uint64, n), make([]uint8, n)
+	ids := make([]uint64, n)
+	parentIDs := make([]uint64, n)
+	kinds := make([]uint8, n)
 	for i, s := range spans {
 		ids[i], parentIDs[i], kinds[i] = s.id, s.parent, uint8(min(uint32(s.kind), math.MaxUint8))
 	}
-	left, right, up := make([]int32, n), make([]int32, n), make([]int32, n)
+	left := make([]int32, n)
+	right := make([]int32, n)
+	up := make([]int32, n)
 	service := func(i int) uint32 { return spans[i].service }
 	new(columnar.Nester).Nest(ids, parentIDs, kinds, service, left, right, up)
-	byLeft, parents := make([]*treeSpan, 2*n+1), make([]*treeSpan, n)
+	byLeft := make([]*treeSpan, 2*n+1)
+	parents := make([]*treeSpan, n)
 	for i, s := range spans {
 		byLeft[left[i]] = s
 	}

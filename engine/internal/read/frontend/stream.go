@@ -153,7 +153,8 @@ func (sent sentTraces) send(stream grpc.ServerStreamingServer[tempopb.SearchResp
 			if err := stream.Send(response); err != nil {
 				return err
 			}
-			response.Traces, size = nil, len(raw)
+			response.Traces = nil
+			size = len(raw)
 		}
 		response.Traces = append(response.Traces, t)
 	}

@@ -55,7 +55,8 @@ func (s *session) checkMetricsRange(plan *metrics.Plan, w timeRange) error {
 	if err := s.limits.tenantMetrics.check(w, true); err != nil || plan == nil {
 		return err
 	}
-	reason, needs := "", plan.SummaryNeeds()
+	reason := ""
+	needs := plan.SummaryNeeds()
 	if needs == nil {
 		reason = "a longer range needs steps of 30s or more, and may only count spans or measure their duration " +
 			"by resource.service.name, name, kind, status and nestedSetParent < 0"
@@ -72,9 +73,11 @@ func (s *session) checkMetricsRange(plan *metrics.Plan, w timeRange) error {
 // whyTooMuchToScan returns "" unless more is left to scan than an average range within the limit has.
 func (s *session) whyTooMuchToScan(tenantID string, needs *summary.Needs) string {
 	blocks, _ := s.f.blocks.Overlapping(tenantID, needs.Start, needs.End)
-	first, last := needs.End, needs.Start
+	first := needs.End
+	last := needs.Start
 	for _, b := range blocks {
-		first, last = min(first, max(b.Start, needs.Start)), max(last, min(b.End, needs.End))
+		first = min(first, max(b.Start, needs.Start))
+		last = max(last, min(b.End, needs.End))
 	}
 	allowed := float64(sizeOf(blocks)) * float64(s.limits.metrics.longest) / float64(cmp.Or(last-first, 1))
 	_, hours := needs.Choose(s.f.cfg.Summaries(tenantID))

@@ -50,7 +50,9 @@ func (s *session) tagsFromHTTP(r *http.Request) (*result, error) {
 }
 
 func (s *session) tags(req tags.Request, w timeRange) (*result, error) {
-	req.Start, req.End, req.MaxBytes = w.start, w.end, s.limits.tagBytes
+	req.Start = w.start
+	req.End = w.end
+	req.MaxBytes = s.limits.tagBytes
 	s.boundOpenRange(w, true)
 	found, err := s.run(query.Request{Tags: &req}, w)
 	if err != nil {
@@ -131,7 +133,9 @@ func (s *session) tagValuesFromHTTP(r *http.Request, tag string) (*result, error
 }
 
 func (s *session) tagValues(req tags.ValuesRequest, w timeRange) (*result, error) {
-	req.Start, req.End, req.MaxBytes = w.start, w.end, s.limits.tagBytes
+	req.Start = w.start
+	req.End = w.end
+	req.MaxBytes = s.limits.tagBytes
 	s.boundOpenRange(w, true)
 	found, err := s.run(query.Request{TagValues: &req}, w)
 	if err != nil {

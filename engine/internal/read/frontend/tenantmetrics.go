@@ -80,7 +80,8 @@ func (m *tenantMetrics) count(tenants, op string, p *querytrack.Progress, err er
 		return
 	}
 	c.completed++
-	slo, throughput := m.slos[op], float64(p.Cost.Bytes)/max(p.Age, time.Microsecond).Seconds()
+	slo := m.slos[op]
+	throughput := float64(p.Cost.Bytes) / max(p.Age, time.Microsecond).Seconds()
 	if slo.Throughput > 0 && err == nil {
 		c.throughput += throughput
 	}

@@ -51,15 +51,15 @@ func (g *group) addMember(i *ring.Instance, isHealthy, receives bool) {
 
 // hasPushes reports whether a disk of the group may have spans that distributors have pushed.
 func (g *group) hasPushes() bool {
-	return slices.ContainsFunc(g.recorded, func(d census.Disk) bool {
-		return !d.InKafka && d.State != ringapi.HolderUploaded
-	})
+	return slices.ContainsFunc(g.recorded, hasPushes)
 }
+
+func hasPushes(d census.Disk) bool { return !d.InKafka && d.State != ringapi.HolderUploaded }
 
 // isWeak reports whether the records may need a member that the ring could do without.
 func (g *group) isWeak() bool {
 	return slices.ContainsFunc(g.recorded, func(d census.Disk) bool {
-		return !d.InKafka && d.State != ringapi.HolderUploaded && (!d.Serves || !ringapi.SpreadOf(&d.Holder).Has(g.spread))
+		return hasPushes(d) && (!d.Serves || !ringapi.SpreadOf(&d.Holder).Has(g.spread))
 	})
 }
 
@@ -133,7 +133,8 @@ func (r *round) judgeCount(responses []*query.Response) {
 		v := g.judge(best)
 		r.verdict.add(v)
 		for i, to := range r.plan.Replicas {
-			if to.group != id || responses[i] == nil || len(responses[i].Heard) == 0 || len(v.needed) > 0 {
+			namesDisks := responses[i] != nil && len(responses[i].Heard) > 0
+			if to.group != id || !namesDisks || len(v.needed) > 0 {
 				continue
 			}
 			if own := g.judge(responses[i].Heard); len(own.needed) == 0 {

@@ -11,7 +11,11 @@ func (x Excluded) add(more Excluded) (news bool) {
 		if again && e.declined.view == old.declined.view { // declining all tokens is the last step
 			e.declined = &decline{view: e.declined.view}
 		}
-		news = news || !known || again || (old.declined != nil && e.declined == nil) || (e.Failed && !old.Failed)
+		endsDecline := old.declined != nil && e.declined == nil
+		hasWorsened := endsDecline || (e.Failed && !old.Failed)
+		if !known || again || hasWorsened {
+			news = true
+		}
 		x[key] = e
 	}
 	return news

@@ -53,13 +53,17 @@ func (c *calls) watch(ctx context.Context, call int) context.Context {
 
 // await returns when all calls have ended. It cancels those that are not worth waiting for.
 func (r *round) await(ctx context.Context, c *calls) {
-	began, timeout, lags := time.Now(), r.querier.cfg.ReplicaTimeout, errOverdue
+	began := time.Now()
+	timeout := r.querier.cfg.ReplicaTimeout
+	lags := errOverdue
 	limit, why := r.querier.cfg.longestCall(ctx)
-	overdue, tooLate := time.NewTimer(timeout), time.NewTimer(limit)
+	overdue := time.NewTimer(timeout)
+	tooLate := time.NewTimer(limit)
 	defer overdue.Stop()
 	defer tooLate.Stop()
 	if !r.q.CountOnce() {
-		timeout, lags = min(timeout, spareAfter), errSlow
+		timeout = min(timeout, spareAfter)
+		lags = errSlow
 	}
 	hurries := false       // a search ends with the first replicas that are enough
 	var took time.Duration // the last call that has ended, of a replica that is no suspect

@@ -39,6 +39,7 @@ func (r *placed) settings(g *group) *query.Placement {
 		return p
 	}
 	p.Factor, p.ZoneAware = r.at.Ingesters.PublishedFactor(), r.at.Ingesters.Config().ZoneAwareness
-	p.ShardSize, p.Receives = max(r.at.ShardSize, 0), p.Receives || !r.at.InPartitions
+	p.ShardSize = max(r.at.ShardSize, 0)
+	p.Receives = p.Receives || !r.at.InPartitions
 	return p
 }

@@ -111,7 +111,8 @@ type Rings struct {
 // partition, other requests to all healthy replicas but their spares.
 func (r *Rings) Plan(q *query.Request, excluded Excluded) Plan {
 	p := Plan{groups: map[groupID]*group{}}
-	now, one := r.Now(), &placed{r, r.Place(q.Tenant)}
+	now := r.Now()
+	one := &placed{r, r.Place(q.Tenant)}
 	for _, d := range one.at.Disks {
 		g := p.group(groupID{d.Ring, d.Partition})
 		g.recorded = append(g.recorded, d)

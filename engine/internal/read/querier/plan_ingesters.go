@@ -23,7 +23,8 @@ func (r *placed) planIngesters(p *Plan, q *query.Request, excluded Excluded, now
 	replica := Replica{Role: peer.RoleIngester, ReadsRecentBlocks: true, View: all.OwnersHash(), group: g.groupID}
 	replica.Placement = r.settings(g)
 	if r.at.InPartitions { // live-stores count the recent blocks; ingesters may hold spans from before
-		replica.ReadsRecentBlocks, replica.RecentBlockTokens = countsSpans(q), []ring.TokenRange{}
+		replica.ReadsRecentBlocks = countsSpans(q)
+		replica.RecentBlockTokens = []ring.TokenRange{}
 		replica.Former = true
 	}
 	members := all.Undrained().Instances()
@@ -60,7 +61,8 @@ func (r *placed) divideTokens(p *Plan, template Replica, excluded Excluded, now 
 	timeout := owners.Config().HeartbeatTimeout
 	shares := map[*ring.Instance]int{} // index in p.Replicas
 	var lost, unconfirmed tokenGap
-	ranks, instances := map[*ring.Instance]uint64{}, owners.Instances() // each instance is in hundreds of ranges
+	ranks := map[*ring.Instance]uint64{}
+	instances := owners.Instances() // each instance is in hundreds of ranges
 	for n := range instances {
 		ranks[&instances[n]] = unusable
 		if instances[n].IsHealthy(ring.Read, timeout, now) {
@@ -84,7 +86,8 @@ func (r *placed) divideTokens(p *Plan, template Replica, excluded Excluded, now 
 		if !ok {
 			n = len(p.Replicas)
 			shares[to] = n
-			template.Confirm, template.MayDecline = !incomplete, !incomplete
+			template.Confirm = !incomplete
+			template.MayDecline = !incomplete
 			p.Replicas = append(p.Replicas, template.at(to))
 		}
 		if declined(to) {
@@ -110,7 +113,8 @@ type tokenGap struct {
 
 func (g *tokenGap) add(keys ring.TokenRange, why string) {
 	if g.ranges++; g.ranges == 1 {
-		g.first, g.why = keys, why
+		g.first = keys
+		g.why = why
 	}
 }
 

@@ -14,7 +14,8 @@ import (
 )
 
 func (r *placed) planLiveStores(p *Plan, q *query.Request, excluded Excluded, now time.Time) {
-	partitions, liveStores := r.at.Partitions, r.at.LiveStores
+	partitions := r.at.Partitions
+	liveStores := r.at.LiveStores
 	if r.local(p, peer.RoleLiveStore, liveStores, q) {
 		for id, g := range p.groups {
 			if id.ring == ringapi.HeldByLiveStores {
@@ -23,7 +24,8 @@ func (r *placed) planLiveStores(p *Plan, q *query.Request, excluded Excluded, no
 		}
 		return
 	}
-	inUse, view := r.at.InPartitions, partitions.OwnersHash()
+	inUse := r.at.InPartitions
+	view := partitions.OwnersHash()
 	plan, err := partitions.Readers(liveStores, ring.Read, r.Lookback, now)
 	if len(partitions.Partitions()) == 0 {
 		err = ring.ErrEmptyRing
@@ -133,7 +135,8 @@ func (r *placed) chooseOwner(p *Plan, q *query.Request, set partition.PartitionS
 	replica := Replica{Role: peer.RoleLiveStore, Confirm: !incomplete, View: view,
 		Tokens: share, ReadsRecentBlocks: share != nil, Former: !r.at.InPartitions}.at(to)
 	replica.group = groupID{ringapi.HeldByLiveStores, set.Partition}
-	replica.Placement, replica.share = r.settings(p.group(replica.group)), share
+	replica.Placement = r.settings(p.group(replica.group))
+	replica.share = share
 	replica.MayDecline = !incomplete && !declined(to)
 	if q.WholeTraces {
 		replica.ViewTime = partitions.LastChange()
@@ -145,7 +148,9 @@ func (r *placed) chooseOwner(p *Plan, q *query.Request, set partition.PartitionS
 		replica.Split = &query.Split{Share: share}
 	}
 	if countsSpans(q) {
-		replica.ReadsRecentBlocks, replica.Tokens, replica.RecentBlockTokens = true, nil, append([]ring.TokenRange{},
+		replica.ReadsRecentBlocks = true
+		replica.Tokens = nil
+		replica.RecentBlockTokens = append([]ring.TokenRange{},
 			share...)
 	}
 	p.Replicas = append(p.Replicas, replica)

@@ -48,7 +48,8 @@ func prefer(candidates []*ring.Instance, rank func(*ring.Instance) uint64) (best
 	bestRank := unusable
 	for _, i := range candidates {
 		if r := rank(i); r < bestRank {
-			best, bestRank = i, r
+			best = i
+			bestRank = r
 		}
 	}
 	return best

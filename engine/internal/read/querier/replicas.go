@@ -55,7 +55,9 @@ func (q *Querier) round(
 	ctx context.Context, plan Plan, earlier Excluded, watches bool, req *query.Request, mayAbandon bool,
 ) *round {
 	r := &round{merger: merger{ctx: ctx, q: req}, querier: q, plan: plan, earlier: earlier, excluded: Excluded{}}
-	r.watches, r.suspects, r.mayAbandon = watches, map[ReplicaKey]bool{}, mayAbandon
+	r.watches = watches
+	r.suspects = map[ReplicaKey]bool{}
+	r.mayAbandon = mayAbandon
 	ctx = peer.WithTicket(ctx, rand.Uint64())
 	if !req.CountOnce() && len(req.OwnBlocks) == 0 {
 		r.spares = plan.spares()
@@ -76,7 +78,8 @@ func (q *Querier) round(
 	}
 	for _, response := range responses {
 		if response != nil {
-			r.own, response.OwnBlocks = append(r.own, response.OwnBlocks...), nil
+			r.own = append(r.own, response.OwnBlocks...)
+			response.OwnBlocks = nil
 			r.add(response)
 		}
 	}
@@ -90,13 +93,16 @@ func (r *round) queryAll(ctx context.Context, replicas []Replica, selected func(
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	c := &calls{pending: map[int]ReplicaKey{}, cancels: map[int]context.CancelCauseFunc{}, cancelAll: cancel}
-	c.ended, c.suspected = make(chan int), make(chan suspicion)
-	began, timings := time.Now(), make([]timing, len(replicas))
+	c.ended = make(chan int)
+	c.suspected = make(chan suspicion)
+	began := time.Now()
+	timings := make([]timing, len(replicas))
 	c.start = func(i int) {
 		to := replicas[i]
 		to.MayDecline = to.MayDecline || (r.mayAbandon && !r.q.CountOnce())
 		call, stop := context.WithCancelCause(ctx)
-		c.pending[i], c.cancels[i] = to.key(), stop
+		c.pending[i] = to.key()
+		c.cancels[i] = stop
 		if r.watches {
 			call = c.watch(call, i)
 		}
@@ -188,7 +194,8 @@ func (g *merger) addAll(other *merger) {
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.gaps, g.errs = append(g.gaps, other.gaps...), append(g.errs, other.errs...)
+	g.gaps = append(g.gaps, other.gaps...)
+	g.errs = append(g.errs, other.errs...)
 	g.own, g.late = append(g.own, other.own...), query.MergeTimes(g.late, other.late)
 	g.verdict.add(other.verdict)
 }
@@ -200,10 +207,17 @@ func (q *Querier) queryReplica(ctx context.Context, to Replica, req *query.Reque
 		part = *req.WithTokens(to.Tokens, to.RecentBlockTokens)
 		hosts := to.Split != nil && to.Split.Step == query.EvaluateHosted // its strays may continue in those blocks
 		if !to.ReadsRecentBlocks && !hosts {
-			part.RecentBlocks, part.BoundaryBlocks, part.Inputs = nil, nil, nil
+			part.RecentBlocks = nil
+			part.BoundaryBlocks = nil
+			part.Inputs = nil
 		}
 	}
-	part.Confirm, part.View, part.ViewTime, part.Split = to.Confirm, to.View, to.ViewTime, to.Split
-	part.Placement, part.MayDecline, part.Disk = to.Placement, to.MayDecline, to.disk
+	part.Confirm = to.Confirm
+	part.View = to.View
+	part.ViewTime = to.ViewTime
+	part.Split = to.Split
+	part.Placement = to.Placement
+	part.MayDecline = to.MayDecline
+	part.Disk = to.disk
 	return q.replicas.Query(peer.To(ctx, to.ID), to.Addr, to.Role, &part)
 }

@@ -24,7 +24,8 @@ func (p *Plan) spares() (spares []int) {
 		byGroup[to.group] = append(byGroup[to.group], i)
 	}
 	for id, g := range p.groups {
-		members, usual := byGroup[id], g.judge(g.healthy)
+		members := byGroup[id]
+		usual := g.judge(g.healthy)
 		slices.SortFunc(members, func(a, b int) int { return cmp.Compare(p.Replicas[b].rank, p.Replicas[a].rank) })
 		n := sort.Search(len(members)-1, func(last int) bool {
 			v := g.judge(slices.DeleteFunc(slices.Clone(g.healthy), func(disk uint64) bool {

@@ -58,9 +58,11 @@ func (r *round) joinSplitTraces(ctx context.Context, replicas []Replica, respons
 // replicas of the present path send it their parts. Only trace IDs and the parts of split traces travel that way.
 func (r *round) splitByPath(ctx context.Context, replicas []Replica, responses []*query.Response) []Replica {
 	holds := func(i int) bool { return replicas[i].Former && responses[i] != nil && responses[i].Holds }
-	former, present := false, false
+	former := false
+	present := false
 	for i := range replicas {
-		former, present = former || holds(i), present || !replicas[i].Former
+		former = former || holds(i)
+		present = present || !replicas[i].Former
 	}
 	if !r.q.CountOnce() || !former || !present {
 		return replicas
@@ -71,7 +73,8 @@ func (r *round) splitByPath(ctx context.Context, replicas []Replica, responses [
 		case holds(i):
 			to.Split = &query.Split{Share: []ring.TokenRange{}}
 		case !to.Former && to.Split == nil && responses[i] != nil: // it is the only place for its traces on its path
-			to.Split, responses[i].Split = &query.Split{Share: to.share}, &query.SplitReport{}
+			to.Split = &query.Split{Share: to.share}
+			responses[i].Split = &query.SplitReport{}
 		}
 	}
 	for i, listed := range r.queryAll(ctx, replicas, holds) {
@@ -96,7 +99,8 @@ func hasStrays(r *query.Response) bool { return r != nil && r.Split != nil && le
 func assignStrays(
 	tenant string, replicas []Replica, responses []*query.Response,
 ) (assigned []Replica, hosts map[trace.ID]*query.Split) {
-	assigned, hosts = slices.Clone(replicas), map[trace.ID]*query.Split{}
+	assigned = slices.Clone(replicas)
+	hosts = map[trace.ID]*query.Split{}
 	for i, to := range replicas {
 		if to.Split == nil {
 			continue
@@ -108,7 +112,8 @@ func assignStrays(
 		}
 		for _, id := range responses[i].Split.Strays {
 			if hosts[id] == nil {
-				hosts[id], split.Hosted = split, append(split.Hosted, id)
+				hosts[id] = split
+				split.Hosted = append(split.Hosted, id)
 			} else {
 				split.Ceded = append(split.Ceded, id)
 			}

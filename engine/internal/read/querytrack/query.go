@@ -94,7 +94,8 @@ func (q *Query) EndJob(spans, bytes int64) {
 	defer q.mu.Unlock()
 	q.jobsDone++
 	q.jobTime += time.Since(q.began)
-	q.spans, q.bytes = q.spans+spans, q.bytes+bytes
+	q.spans = q.spans + spans
+	q.bytes = q.bytes + bytes
 }
 
 // Progress is the state of a query at one moment.

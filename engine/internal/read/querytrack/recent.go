@@ -120,13 +120,17 @@ func JoinRecent(lists ...*traceapi.QueryFormList) *traceapi.QueryFormList {
 }
 
 func addForm(sum, f *traceapi.QueryForm) {
-	sum.Count, sum.Failed = sum.Count+f.Count, sum.Failed+f.Failed
+	sum.Count = sum.Count + f.Count
+	sum.Failed = sum.Failed + f.Failed
 	sum.Blocked += f.Blocked
 	sum.Cost.Add(f.Cost)
 	if f.Last.After(sum.Last) {
 		sum.Last = f.Last
 	}
 	if f.Longest > sum.Longest {
-		sum.Longest, sum.Range, sum.Text, sum.Caller = f.Longest, f.Range, f.Text, f.Caller
+		sum.Longest = f.Longest
+		sum.Range = f.Range
+		sum.Text = f.Text
+		sum.Caller = f.Caller
 	}
 }

@@ -122,13 +122,15 @@ func (t *Tracker) Running(s Scope) *traceapi.QueryList {
 func JoinRunning(lists ...*traceapi.QueryList) *traceapi.QueryList {
 	all := &traceapi.QueryList{Queries: []traceapi.Query{}}
 	for _, l := range lists {
-		all.Queries, all.Omitted = append(all.Queries, l.Queries...), all.Omitted+l.Omitted
+		all.Queries = append(all.Queries, l.Queries...)
+		all.Omitted = all.Omitted + l.Omitted
 	}
 	slices.SortFunc(all.Queries, func(a, b traceapi.Query) int {
 		return cmp.Or(cmp.Compare(b.Cost.JobTime, a.Cost.JobTime), strings.Compare(a.ID, b.ID))
 	})
 	if over := len(all.Queries) - maxListed; over > 0 {
-		all.Queries, all.Omitted = all.Queries[:maxListed], all.Omitted+over
+		all.Queries = all.Queries[:maxListed]
+		all.Omitted = all.Omitted + over
 	}
 	return all
 }

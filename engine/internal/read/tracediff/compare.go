@@ -35,7 +35,8 @@ func Compare(base, compare []byte) (*Diff, error) {
 			return nil, ErrTooDeep
 		}
 	}
-	byEdge, byOperation := map[edge][]*node{}, map[operation][]*node{}
+	byEdge := map[edge][]*node{}
+	byOperation := map[operation][]*node{}
 	for _, n := range a.spans {
 		byOperation[n.operation] = append(byOperation[n.operation], n)
 		if n.parent != nil {

@@ -129,8 +129,11 @@ func (d *Diff) Patch() *Patch {
 			p.Removed = append(p.Removed, unpaired(n, Target{Path: n.path()}))
 		}
 	}
-	stats.BaseSpans, stats.CompareSpans = p.Base.SpanCount, p.Compare.SpanCount
-	stats.Modified, stats.Added, stats.Removed = len(p.Modified), len(p.Added), len(p.Removed)
+	stats.BaseSpans = p.Base.SpanCount
+	stats.CompareSpans = p.Compare.SpanCount
+	stats.Modified = len(p.Modified)
+	stats.Added = len(p.Added)
+	stats.Removed = len(p.Removed)
 	return p
 }
 
@@ -157,7 +160,8 @@ func (d *Diff) Composed() (*Composed, error) {
 	text, err := json.Marshal(p)
 	c := &Composed{Version: FormatComposed, Summary: d.Summary(p), Patch: text}
 	if len(text) > maxAttached {
-		c.Patch, c.Omitted = nil, &Omission{len(text), "over_budget"}
+		c.Patch = nil
+		c.Omitted = &Omission{len(text), "over_budget"}
 	}
 	return c, err
 }

@@ -69,13 +69,16 @@ func (t *tree) totals() Totals {
 	var first, last uint64
 	for i, n := range t.spans {
 		if i == 0 {
-			sum.RootService, sum.RootName = n.Service, n.Name
+			sum.RootService = n.Service
+			sum.RootName = n.Name
 		}
 		if n.failed() {
 			sum.Errors++
 		}
 		if n.timed() {
-			first, last, sum.work = min(cmp.Or(first, n.start), n.start), max(last, n.end), sum.work+time.Duration(n.duration())
+			first = min(cmp.Or(first, n.start), n.start)
+			last = max(last, n.end)
+			sum.work = sum.work + time.Duration(n.duration())
 		}
 	}
 	sum.latency = time.Duration(last - first)
@@ -128,16 +131,20 @@ func trend[T int | int64](delta T) string {
 
 // Summary adds up the patch of d.
 func (d *Diff) Summary(p *Patch) *Summary {
-	a, b := d.base.totals(), d.compare.totals()
+	a := d.base.totals()
+	b := d.compare.totals()
 	s := &Summary{Version: FormatSummary, Base: a, Compare: b, Warnings: p.Warnings, Changed: []string{}, Services: []Service{}}
-	s.Stats.Counts, s.Stats.Spans, s.Stats.Errors = p.Stats.Counts, b.SpanCount-a.SpanCount, b.Errors-a.Errors
+	s.Stats.Counts = p.Stats.Counts
+	s.Stats.Spans = b.SpanCount - a.SpanCount
+	s.Stats.Errors = b.Errors - a.Errors
 	s.Stats.LatencyMs, s.Stats.WorkMs = (b.latency - a.latency).Milliseconds(), (b.work - a.work).Milliseconds()
 	s.Signals.Latency, s.Signals.Work = trend(s.Stats.LatencyMs), trend(s.Stats.WorkMs)
 	s.Signals.Errors, s.Signals.Spans, s.Signals.Structure = trend(s.Stats.Errors), trend(s.Stats.Spans), "unchanged"
 	s.Trust.OfLarger = float64(p.Stats.Matched) / float64(max(a.SpanCount, b.SpanCount, 1))
 	s.Trust.OfSmaller = float64(p.Stats.Matched) / float64(max(min(a.SpanCount, b.SpanCount), 1))
 	for name, service := range d.byService(p) {
-		listed, restructured := service.drifted() || service.Modified+service.Added+service.Removed > 0, service.restructured()
+		listed := service.drifted() || service.Modified+service.Added+service.Removed > 0
+		restructured := service.restructured()
 		if restructured {
 			s.Signals.Structure = "changed"
 		}

@@ -113,7 +113,8 @@ func parseTree(otlp []byte) (*tree, error) {
 	}
 	sorted := t.spans
 	slices.SortStableFunc(sorted, func(a, b *node) int { return cmp.Or(cmp.Compare(a.start, b.start), bytes.Compare(a.id[:], b.id[:])) })
-	known, children := map[trace.SpanID]bool{}, map[trace.SpanID][]*node{}
+	known := map[trace.SpanID]bool{}
+	children := map[trace.SpanID][]*node{}
 	for _, n := range sorted {
 		if known[n.id] = n.id != (trace.SpanID{}); n.parentID != (trace.SpanID{}) {
 			children[n.parentID] = append(children[n.parentID], n)
@@ -124,7 +125,8 @@ func parseTree(otlp []byte) (*tree, error) {
 	for _, inCycles := range []bool{false, true} {
 		for _, n := range sorted {
 			if !n.placed && (inCycles || !known[n.parentID]) {
-				n.index, n.placed = roots, true
+				n.index = roots
+				n.placed = true
 				t.place(n, children)
 				roots++
 			}
@@ -137,11 +139,15 @@ func parseTree(otlp []byte) (*tree, error) {
 func (t *tree) place(root *node, children map[trace.SpanID][]*node) {
 	for stack := []*node{root}; len(stack) > 0; {
 		n := stack[len(stack)-1]
-		stack, t.spans = stack[:len(stack)-1], append(t.spans, n)
+		stack = stack[:len(stack)-1]
+		t.spans = append(t.spans, n)
 		below := slices.DeleteFunc(children[n.id], func(c *node) bool { return c.placed })
 		delete(children, n.id)
 		for i, c := range slices.Backward(below) {
-			c.parent, c.index, c.depth, c.placed = n, i, n.depth+1, true
+			c.parent = n
+			c.index = i
+			c.depth = n.depth + 1
+			c.placed = true
 			stack = append(stack, c)
 		}
 	}
