@@ -185,26 +185,38 @@ func (d *instanceDrain) pollUndo(ctx context.Context, run *jobs.Run, r *cluster.
 	return s, err
 }
 
-func (d *instanceDrain) checks(r *planViews, others []model.Lease) []Check {
-	key, id, described := d.h.Ring, d.h.ID, product.Named(d.h.Product)
-	block := func(name, text string) []Check { return []Check{{Name: name, Level: Block, ID: id, Text: text}} }
-	v, of, err := r.ViewWith(key)
-	entry, _, found := r.NewestInstance(key, id)
+// blockers returns the reason why a drain or its undo cannot work, whatever is forced.
+func (d *instanceDrain) blockers(r *planViews, v *model.Snapshot) []Check {
+	block := func(name, text string) []Check { return []Check{{Name: name, Level: Block, ID: d.h.ID, Text: text}} }
+	entry, _, found := r.NewestInstance(d.h.Ring, d.h.ID)
 	switch {
-	case err != nil || !found || entry.State == ring.Left:
+	case v == nil || !found || entry.State == ring.Left:
 		return block("present", "it has left the ring")
 	case d.undo && entry.State == ring.Leaving && jobs.ExitOf(&d.h).Shutdown != "":
 		return block("present", "it is shutting down, which cannot be undone; restart its process when it has left the ring")
-	case !r.running(key, id):
+	case !r.running(d.h.Ring, d.h.ID):
 		return block("running", "its process does not respond. Start it, or pass its --http-port; "+
 			"ringctl forget removes an instance that is gone for good")
 	case !d.undo && v.Obstacle(&d.h) != "":
 		return block("product", v.Obstacle(&d.h))
 	case d.h.Stage == "" && !d.h.Flush && !d.h.BecomesReadOnly(): // no handover was planned
-		return block("product",
-			"ringctl has no drain procedure for "+described.Title+"; check ringctl can-stop, and stop it gracefully")
+		title := product.Named(d.h.Product).Title
+		return block("product", "ringctl has no drain procedure for "+title+"; check ringctl can-stop, and stop it gracefully")
 	case d.undo && entry.Excluded():
 		return block("excluded", "its zone is in its excluded_zones; restart it without that setting")
+	}
+	return nil
+}
+
+func (d *instanceDrain) checks(r *planViews, others []model.Lease) []Check {
+	key := d.h.Ring
+	id := d.h.ID
+	v, of, err := r.ViewWith(key)
+	if err != nil {
+		v = nil
+	}
+	if blockers := d.blockers(r, v); blockers != nil {
+		return blockers
 	}
 	var checks []Check
 	if d.native() {

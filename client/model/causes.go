@@ -86,29 +86,35 @@ type member struct {
 	parts                   []string
 }
 
+// cannotStore reports whether the process of an instance says that it cannot store the spans of a ring.
+func (i *Instance) cannotStore(r *Ring) bool {
+	p := i.process
+	return p != nil && p.Report != nil && p.Report.CannotStore[r.spec().Name] != ""
+}
+
 // trouble returns what keeps an instance from serving; "" if it serves, or if the fault is in its entry.
 func (i *Instance) trouble(r *Ring) Trouble {
-	p := i.process
+	runs := i.serves || i.process != nil
 	switch {
 	case i.isMisdated(r):
 		return WrongClock
 	case i.Health == Future || i.Heartbeat.IsZero():
 		return ""
-	case i.refuses && p != nil && p.Report != nil && p.Report.CannotStore[r.spec().Name] != "":
+	case i.refuses && i.cannotStore(r):
 		return CannotStore
 	case i.disputed:
 		return CutOff
 	case i.refuses:
 		return FailsWrites
-	case (i.serves || p != nil) && i.State == "LEAVING":
+	case runs && i.State == "LEAVING":
 		return Stopping
-	case (i.serves || p != nil) && (i.State == "JOINING" || i.State == "PENDING"):
+	case runs && (i.State == "JOINING" || i.State == "PENDING"):
 		return Starting
 	case i.Health == CatchingUp:
 		return CatchesUp
 	case i.Readiness == NotReady && !i.serves:
 		return Unready
-	case i.serves || p != nil:
+	case runs:
 		return ""
 	case i.uncertain:
 		return NoResponse

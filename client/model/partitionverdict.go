@@ -143,9 +143,45 @@ func (r *PartitionRing) judgeOwners(ps *problems) {
 	}
 }
 
+func partitionWarning(code ReasonCode, text string) Reason {
+	return Reason{Code: code, Verdict: Warning, Text: text}
+}
+
+// needsNoOwners reports whether the state of a partition's owners is no problem, whatever it is. A new partition is
+// waiting for its first owner. And once no query needs the owners of an INACTIVE partition, stopping them is the next
+// step of a scale-down.
+func (r *PartitionRing) needsNoOwners(p *Partition) bool {
+	isNew := p.Waiting() && len(p.Owners) == 0
+	isUnread := p.State == "INACTIVE" && p.ReadsNeed == 0 && r.WindowFrom() == SourceCluster
+	isDrained := isUnread && !r.sharded
+	return r.Unused || isNew || isDrained
+}
+
+// flawWithoutOwner returns the problem of a partition that has no healthy owner, if nothing needs the partition.
+func (r *PartitionRing) flawWithoutOwner(p *Partition) (_ Reason, found bool) {
+	switch {
+	case p.State == "PENDING" && !p.Waiting():
+		return partitionWarning(ReasonPending, pendingTooLong+" with "+p.noOwner()), true
+	case p.State == "PENDING":
+		return partitionWarning(ReasonPending, p.withoutOwner()), true
+	case r.sharded && p.State == "ACTIVE":
+		return partitionWarning(ReasonRemovable, p.withoutOwner()+": others do its work"), true
+	case r.sharded || p.ReadsNeed == 0:
+		return partitionWarning(ReasonRemovable, p.withoutOwner()+": it can be removed"), true
+	}
+	return Reason{}, false
+}
+
 // flaw returns the problem of a partition on which no request fails. Its verdict is OK if there is none.
 func (r *PartitionRing) flaw(p *Partition) Reason {
-	warn := func(code ReasonCode, text string) Reason { return Reason{Code: code, Verdict: Warning, Text: text} }
+	if r.needsNoOwners(p) {
+		return Reason{Verdict: OK}
+	}
+	if p.HealthyOwners == 0 {
+		if reason, found := r.flawWithoutOwner(p); found {
+			return reason
+		}
+	}
 	var zones, bad []string
 	for _, o := range p.Owners {
 		if o.Readable() {
@@ -155,27 +191,16 @@ func (r *PartitionRing) flaw(p *Partition) Reason {
 		}
 	}
 	lacksZone := slices.IndexFunc(r.Zones, func(z string) bool { return !slices.Contains(zones, z) })
-	switch unowned := p.HealthyOwners == 0; {
-	case r.Unused, p.Waiting() && len(p.Owners) == 0:
-	case p.State == "INACTIVE" && p.ReadsNeed == 0 && r.WindowFrom() == SourceCluster && !r.sharded:
-		// No query needs its owners any more, so stopping them is the next step of a scale-down, and no problem.
-	case unowned && p.State == "PENDING" && !p.Waiting():
-		return warn(ReasonPending, pendingTooLong+" with "+p.noOwner())
-	case unowned && p.State == "PENDING":
-		return warn(ReasonPending, p.withoutOwner())
-	case unowned && r.sharded && p.State == "ACTIVE":
-		return warn(ReasonRemovable, p.withoutOwner()+": others do its work")
-	case unowned && p.ReadsNeed == 0, unowned && r.sharded:
-		return warn(ReasonRemovable, p.withoutOwner()+": it can be removed")
+	switch {
 	case p.Tokens == 0:
-		return warn(ReasonNoTokens, "it has no tokens and never gets traffic")
+		return partitionWarning(ReasonNoTokens, "it has no tokens and never gets traffic")
 	case len(bad) > 0:
-		return warn(ReasonUnhealthy, fmt.Sprintf("%d of %s not healthy: %s",
+		return partitionWarning(ReasonUnhealthy, fmt.Sprintf("%d of %s not healthy: %s",
 			len(bad), Plural(len(p.Owners), "owner"), JoinSome(bad)))
 	case p.State == "PENDING" && !p.Waiting():
-		return warn(ReasonPending, pendingTooLong+" although it has owners")
+		return partitionWarning(ReasonPending, pendingTooLong+" although it has owners")
 	case p.State == "ACTIVE" && !r.sharded && lacksZone >= 0:
-		return warn(ReasonZoneMissing, "no owner in zone "+zoneName(r.Zones[lacksZone]))
+		return partitionWarning(ReasonZoneMissing, "no owner in zone "+zoneName(r.Zones[lacksZone]))
 	}
 	return Reason{Verdict: OK}
 }

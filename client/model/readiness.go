@@ -56,6 +56,21 @@ type instanceJudge struct {
 	timeout, longest time.Duration
 }
 
+// assessHeartbeat judges an instance by its heartbeat and its gossip node.
+func (j *instanceJudge) assessHeartbeat(entry *ring.Instance, node nodematch.Status) assessment {
+	now := j.options.Now
+	result := judgeInstance(entry, node, now, j.timeout)
+	hasFailed := !result.serves && !result.unknown
+	if hasFailed && j.longest > j.timeout && judgeInstance(entry, node, now, j.longest).serves {
+		result = assessment{health: HealthUnknown, unknown: true,
+			evidence: fmt.Sprintf("heartbeat older than %s, but the timeout could not be read", j.timeout)}
+	}
+	if node == nodematch.Absent && result.unknown && now.Sub(UnixTime(entry.Timestamp)) > forgottenAfter {
+		return assessment{health: Unhealthy, evidence: "it sends no heartbeats, and gossip has forgotten its node"}
+	}
+	return result
+}
+
 // judge weighs the evidence about an instance, the weakest first: its heartbeat, its gossip node, its readiness, and
 // the outcome of real requests.
 func (j *instanceJudge) judge(id string, entry *ring.Instance) Instance {
@@ -65,14 +80,7 @@ func (j *instanceJudge) judge(id string, entry *ring.Instance) Instance {
 	}
 	p := j.processes.Find(Raw(id), entry.Addr)
 	node = j.refine(node, p, entry.Addr)
-	result := judgeInstance(entry, node, now, j.timeout)
-	if !result.serves && !result.unknown && j.longest > j.timeout && judgeInstance(entry, node, now, j.longest).serves {
-		result = assessment{health: HealthUnknown, unknown: true,
-			evidence: fmt.Sprintf("heartbeat older than %s, but the timeout could not be read", j.timeout)}
-	}
-	if node == nodematch.Absent && result.unknown && now.Sub(UnixTime(entry.Timestamp)) > forgottenAfter {
-		result = assessment{health: Unhealthy, evidence: "it sends no heartbeats, and gossip has forgotten its node"}
-	}
+	result := j.assessHeartbeat(entry, node)
 	seenAsFailed := !result.serves && result.health != Future
 	calls := slices.Concat(j.calls[Raw(id)], j.calls[Raw(entry.Addr)])
 	readiness := ReadinessUnknown

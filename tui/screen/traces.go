@@ -195,32 +195,54 @@ func (t *Traces) SetResults(r *traceclient.Results, err error) {
 
 // HandleKey changes the search and opens traces.
 func (t *Traces) HandleKey(key string) (Action, bool) {
-	switch {
-	case t.list.HandleKey(key):
+	if t.list.HandleKey(key) {
 		return nil, true
-	case key == "/":
+	}
+	switch key {
+	case "/":
 		return EditQuery{}, true
-	case key == "s" && traceclient.HasOrder(t.Query):
-		return Notify{Text: "the query has the hint order"}, true
-	case key == "s":
-		t.order, t.impliedOrder = (t.order+1)%len(searchOrders), false
-	case key == "S":
-		t.order, t.impliedOrder = 0, false
-	case key == "d":
+	case "s":
+		if traceclient.HasOrder(t.Query) {
+			return Notify{Text: "the query has the hint order"}, true
+		}
+		t.order = (t.order + 1) % len(searchOrders)
+		t.impliedOrder = false
+	case "S":
+		t.order = 0
+		t.impliedOrder = false
+	case "d":
 		t.nextRange()
-	case key == "x" && t.Explores:
+	case "x":
+		if !t.Explores {
+			return t.traceKey(key)
+		}
 		return ShowDifferences{Query: cmp.Or(t.Query, "{}")}, true
-	case key == "f" && t.Explores && !t.following:
+	case "f":
+		if t.following { // a search ends it
+			break
+		}
+		if !t.Explores {
+			return t.traceKey(key)
+		}
 		return FollowTraces{}, true
-	case key == "f" && t.following: // a search ends it
-	case key == "n" && (t.running || t.results == nil || !t.results.More):
-		return Notify{Text: ternary(t.running, "the search is still running", "there are no more traces")}, true
-	case key == "n":
-		return SearchTraces{More: true}, true
-	case key != "r":
+	case "n":
+		return t.more(), true
+	case "r":
+	default:
 		return t.traceKey(key)
 	}
 	return SearchTraces{}, true
+}
+
+// more continues the search, or says why it cannot.
+func (t *Traces) more() Action {
+	if t.running {
+		return Notify{Text: "the search is still running"}
+	}
+	if t.results == nil || !t.results.More {
+		return Notify{Text: "there are no more traces"}
+	}
+	return SearchTraces{More: true}
 }
 
 func (t *Traces) traceKey(key string) (Action, bool) {

@@ -23,56 +23,89 @@ const (
 	podWords      = "po pod pods member members instance instances"
 )
 
+// phrase is a command of another tool, such as "describe pod/ingester-0".
+type phrase struct {
+	verb, kind string
+	names      []string
+}
+
+func (p phrase) isAbout(kinds string) bool { return cli.Among(kinds, p.kind) }
+
+// with returns a command for the names of the phrase, or for a placeholder if it has none.
+func (p phrase) with(command, placeholder, flags string) string {
+	return command + " " + cmp.Or(shell.Join(p.names...), placeholder) + flags
+}
+
 // meaning returns the command for what a verb of another tool means, or "". A change is suggested as a dry run.
 func meaning(verb string, objects []string) string {
 	kind, name, _ := strings.Cut(cli.First(objects), "/")
-	names := objects
-	if cli.Among(podWords+" trace traces partition partitions ring rings context contexts", kind) {
-		names = append(strings.Fields(name), objects[1:]...)
+	p := phrase{verb: verb, kind: kind, names: objects}
+	if p.isAbout(podWords + " trace traces partition partitions ring rings context contexts") {
+		p.names = append(strings.Fields(name), objects[1:]...)
 	}
-	with := func(command, placeholder, flags string) string {
-		return command + " " + cmp.Or(shell.Join(names...), placeholder) + flags
-	}
-	shows := cli.Among(listWords+" "+describeWords, verb)
-	switch traces, partitions := cli.Among("trace traces", kind), cli.Among("partition partitions", kind); {
-	case shows && traces && len(names) == 0:
-		return "traces search"
-	case shows && traces:
-		return with("traces get", "", "")
-	case shows && partitions && len(names) == 0:
-		return "partitions"
-	case shows && partitions:
-		return with("explain partition", "", "")
-	case shows && cli.Among("no node nodes", kind):
-		return "members --gossip"
-	case shows && cli.Among("context contexts", kind):
-		return "context list"
-	case shows && kind == "events":
-		return "watch"
-	case shows && cli.Among("all ring rings", kind) && (len(names) == 0 || kind == "all"):
-		return "status"
-	case cli.Among(describeWords, verb) && cli.Among("ring rings", kind):
-		return with("explain quorum", "", "")
-	case cli.Among(describeWords, verb), shows && cli.Among(podWords, kind) && len(names) > 0:
-		return with("explain member", "MEMBER", "")
-	case shows:
-		return strings.TrimSpace(with("members", "", ""))
-	case cli.Among(deleteWords, verb) && traces:
-		return with("traces delete", "TRACE_ID", " --dry-run")
-	case cli.Among(deleteWords, verb) && partitions:
-		return with("partition remove", "PARTITION", " --dry-run")
-	case cli.Among(deleteWords, verb) && cli.Among("context contexts", kind):
-		return with("context remove", "NAME", "")
+	switch {
+	case cli.Among(listWords+" "+describeWords, verb):
+		return p.showing()
 	case cli.Among(deleteWords, verb):
-		return with("forget", "MEMBER", " --dry-run")
+		return p.deleting()
 	case cli.Among("cordon scale decommission", verb):
 		return "drain INSTANCE --dry-run"
 	case verb == "uncordon":
-		return with("drain", "INSTANCE", " --undo --dry-run")
+		return p.with("drain", "INSTANCE", " --undo --dry-run")
 	case cli.Among("stop kill evict", verb):
-		return with("can-stop", "MEMBER", "")
+		return p.with("can-stop", "MEMBER", "")
 	}
 	return ""
+}
+
+// showing returns the command that lists or describes what the phrase is about.
+func (p phrase) showing() string {
+	namesOne := len(p.names) > 0
+	describes := cli.Among(describeWords, p.verb)
+	switch p.kind {
+	case "trace", "traces":
+		if namesOne {
+			return p.with("traces get", "", "")
+		}
+		return "traces search"
+	case "partition", "partitions":
+		if namesOne {
+			return p.with("explain partition", "", "")
+		}
+		return "partitions"
+	case "no", "node", "nodes":
+		return "members --gossip"
+	case "context", "contexts":
+		return "context list"
+	case "events":
+		return "watch"
+	case "all":
+		return "status"
+	case "ring", "rings":
+		if !namesOne {
+			return "status"
+		}
+		if describes {
+			return p.with("explain quorum", "", "")
+		}
+	}
+	if describes || (namesOne && p.isAbout(podWords)) {
+		return p.with("explain member", "MEMBER", "")
+	}
+	return strings.TrimSpace(p.with("members", "", ""))
+}
+
+// deleting returns the command that removes what the phrase is about.
+func (p phrase) deleting() string {
+	switch {
+	case p.isAbout("trace traces"):
+		return p.with("traces delete", "TRACE_ID", " --dry-run")
+	case p.isAbout("partition partitions"):
+		return p.with("partition remove", "PARTITION", " --dry-run")
+	case p.isAbout("context contexts"):
+		return p.with("context remove", "NAME", "")
+	}
+	return p.with("forget", "MEMBER", " --dry-run")
 }
 
 // synonyms maps words to the commands that they mean, by the command before them.

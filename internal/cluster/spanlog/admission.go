@@ -154,69 +154,108 @@ func (c *Client) beginnings(ctx context.Context) (map[int32]int64, error) {
 	return starts, err
 }
 
+// ownership has what Kafka and the bucket say about whose topic this is.
+type ownership struct {
+	claim       claim
+	claimOffset int64
+	isClaimed   bool
+	isOwn       bool // the claim is this installation's
+
+	began     *origin  // nil if the bucket has no note of the topic
+	ids       []string // of this installation
+	bucketErr error    // began and ids are only remembered, and nothing may be noted
+
+	earlier    map[int32]commit // of the block-builders of Tempo or an earlier release
+	isUpgraded bool             // these were this installation's
+	stranger   string           // names the owner if that is another installation
+}
+
 // decide returns a refusal, or another error if Kafka has failed. It claims a topic that has no owner.
 func (c *Client) decide(ctx context.Context, a *admission) error {
-	claims, err := c.awaitCommits(ctx, c.ownerGroup())
-	if err != nil && !IsDenied(err) {
-		return err
-	}
-	var owner claim
-	isClaimed := json.Unmarshal([]byte(claims[0].metadata), &owner) == nil && owner.Cluster != ""
-	began, ids := a.ledger.identity()
-	bucketErr := a.doubt // nothing may be noted under an ID that is only presumed
-	if bucketErr == nil {
-		began, ids, bucketErr = c.readIdentity(ctx, a.ledger, owner.Cluster)
-	}
-	if bucketErr != nil {
-		c.log.Debug("cannot read from the bucket whose topic this is", "err", bucketErr)
-	}
-	var earlier map[int32]commit
-	if began == nil || (began.IsShared && !isClaimed) {
-		if earlier, err = c.awaitCommits(ctx, BuilderGroup); err != nil && !IsDenied(err) {
-			return err
-		}
-	}
-	isUpgraded, stranger, err := c.judgeEarlier(ctx, earlier, bucketErr == nil)
+	o, err := c.readOwnership(ctx, a)
 	if err != nil {
 		return err
 	}
-	isOwn := slices.Contains(ids, owner.Cluster) || (ids == nil && isClaimed && owner.Label == c.in.Label)
-	switch {
-	case isOwn:
-		stranger = ""
-	case isClaimed:
-		stranger = fmt.Sprintf("another installation of tempod (label %q, ID %q)", owner.Label, owner.Cluster)
-	case c.stranger != "": // Kafka deletes the claim with the topic, and its owner must get it back
-		stranger = c.stranger
-	}
 	c.stranger = ""
-	if stranger != "" && c.cfg.ForeignTopic != foreignShare && c.cfg.ForeignTopic != foreignTakeOver {
-		if isClaimed || bucketErr == nil {
-			c.stranger = stranger
+	acceptsStranger := c.cfg.ForeignTopic == foreignShare || c.cfg.ForeignTopic == foreignTakeOver
+	if o.stranger != "" && !acceptsStranger {
+		if o.isClaimed || o.bucketErr == nil {
+			c.stranger = o.stranger
 		}
 		return fmt.Errorf("kafka: %w: %s belongs to %s; name a topic of its own for this cluster in "+
-			"ingest.kafka.topic, or set ingest.kafka.foreign_topic to share or take_over", ErrRefused, c.cfg.Topic, stranger)
+			"ingest.kafka.topic, or set ingest.kafka.foreign_topic to share or take_over", ErrRefused, c.cfg.Topic, o.stranger)
 	}
-	if bucketErr != nil {
+	if o.bucketErr != nil {
 		return nil
 	}
-	if began == nil {
-		began = &origin{Topic: c.cfg.Topic, Starts: a.starts, Upgraded: isUpgraded}
-		began.IsShared = stranger != "" && c.cfg.ForeignTopic == foreignShare
-		if isUpgraded || (c.cfg.ForeignTopic == foreignTakeOver && (isOwn || !isClaimed)) {
-			began.Starts = continueAt(a.starts, earlier)
-		}
-	}
-	if err := c.begin(ctx, a.ledger, began, ids); errors.Is(err, ErrRefused) {
+	err = c.begin(ctx, a.ledger, c.originOf(o, a), o.ids)
+	if errors.Is(err, ErrRefused) {
 		return err
-	} else if err != nil {
+	}
+	if err != nil {
 		c.log.Warn("cannot note in the bucket that this cluster uses the Kafka topic, retrying", "err", err)
 	}
-	if !isOwn && c.cfg.ForeignTopic == foreignShare {
+	if !o.isOwn && c.cfg.ForeignTopic == foreignShare {
 		return nil
 	}
-	isDue := !isOwn || time.Since(a.claimedAt) >= keepPeriod
-	err = c.renewClaim(ctx, claim{ids[0], c.in.Label}, claims[0].offset, isDue)
+	return c.keepClaim(ctx, o, a)
+}
+
+// readOwnership returns an error only if Kafka has failed.
+func (c *Client) readOwnership(ctx context.Context, a *admission) (*ownership, error) {
+	claims, err := c.awaitCommits(ctx, c.ownerGroup())
+	if err != nil && !IsDenied(err) {
+		return nil, err
+	}
+	o := &ownership{claimOffset: claims[0].offset}
+	o.isClaimed = json.Unmarshal([]byte(claims[0].metadata), &o.claim) == nil && o.claim.Cluster != ""
+	o.began, o.ids = a.ledger.identity()
+	o.bucketErr = a.doubt // nothing may be noted under an ID that is only presumed
+	if o.bucketErr == nil {
+		o.began, o.ids, o.bucketErr = c.readIdentity(ctx, a.ledger, o.claim.Cluster)
+	}
+	if o.bucketErr != nil {
+		c.log.Debug("cannot read from the bucket whose topic this is", "err", o.bucketErr)
+	}
+	if o.began == nil || (o.began.IsShared && !o.isClaimed) {
+		if o.earlier, err = c.awaitCommits(ctx, BuilderGroup); err != nil && !IsDenied(err) {
+			return nil, err
+		}
+	}
+	if o.isUpgraded, o.stranger, err = c.judgeEarlier(ctx, o.earlier, o.bucketErr == nil); err != nil {
+		return nil, err
+	}
+	hasOwnLabel := o.isClaimed && o.claim.Label == c.in.Label
+	o.isOwn = slices.Contains(o.ids, o.claim.Cluster) || (o.ids == nil && hasOwnLabel)
+	switch {
+	case o.isOwn:
+		o.stranger = ""
+	case o.isClaimed:
+		o.stranger = fmt.Sprintf("another installation of tempod (label %q, ID %q)", o.claim.Label, o.claim.Cluster)
+	case c.stranger != "": // Kafka deletes the claim with the topic, and its owner must get it back
+		o.stranger = c.stranger
+	}
+	return o, nil
+}
+
+// originOf returns where this installation has begun in the topic, or where it begins now.
+func (c *Client) originOf(o *ownership, a *admission) *origin {
+	if o.began != nil {
+		return o.began
+	}
+	began := &origin{Topic: c.cfg.Topic, Starts: a.starts, Upgraded: o.isUpgraded}
+	began.IsShared = o.stranger != "" && c.cfg.ForeignTopic == foreignShare
+	takesOver := c.cfg.ForeignTopic == foreignTakeOver && (o.isOwn || !o.isClaimed)
+	if o.isUpgraded || takesOver {
+		began.Starts = continueAt(a.starts, o.earlier)
+	}
+	return began
+}
+
+// keepClaim makes or renews the claim of this installation.
+func (c *Client) keepClaim(ctx context.Context, o *ownership, a *admission) error {
+	isDue := !o.isOwn || time.Since(a.claimedAt) >= keepPeriod
+	err := c.renewClaim(ctx, claim{o.ids[0], c.in.Label}, o.claimOffset, isDue)
 	if !isDue { // the next admission moves the offset
 		return nil
 	}

@@ -174,31 +174,51 @@ func (c *Client) status(ctx context.Context, l *ledger) (map[int32]PartitionStat
 	for id, s := range out {
 		committed, isValid := l.verify(commits[id], clusterIDs)
 		e := l.update(id, func(e *ledgerEntry) { e.learn(committed) })
-		hasHole, age := s.Begin > e.known.Next(), time.Since(e.readAt)
-		if (hasHole && age > rereadHole) || (!isValid && s.End > 0 && age > rereadUncommitted) {
+		if e.isWorthReading(&s, isValid) {
 			s.Unverified = began == nil || l.read(inBucket, c.in.Bucket, id) != nil
 			e = l.entry(id)
 		}
 		s.Built = e.known
 		if len(s.Built.Boundaries) == 0 {
-			s.Built = began.start(id)
-			if s.End > 0 && (began == nil || began.Upgraded) {
-				all, err := earlier()
-				if err != nil && !IsDenied(err) {
-					return nil, err
-				}
-				if p, isTempod := all[id].position(); isTempod && p.Next() >= s.Next() {
-					s.Built = p
-				}
+			if err := s.startAt(began, id, earlier); err != nil {
+				return nil, err
 			}
 		}
-		s.Built.TopicID, s.IsCompacted = l.topicID, c.topic.Load().unwritable() != nil
+		s.Built.TopicID = l.topicID
+		s.IsCompacted = c.topic.Load().unwritable() != nil
 		isUnsaved := e.saved.Next() != s.Next() && time.Since(e.savedAt) > savePeriod
 		isStale := !isValid || committed.Next() != s.Next() || time.Since(committed.Committed()) > keepPeriod
-		s.NeedsCommit = s.End > 0 && !s.Unverified && (isUnsaved || isStale || s.Built.Uncounted > 0)
+		hasNews := isUnsaved || isStale || s.Built.Uncounted > 0
+		s.NeedsCommit = s.End > 0 && !s.Unverified && hasNews
 		out[id] = s
 	}
 	return out, nil
+}
+
+// isWorthReading reports whether the bucket may know more of a partition than Kafka: records are missing before the
+// known progress, or the partition has records and no valid commit.
+func (e *ledgerEntry) isWorthReading(s *PartitionStatus, hasValidCommit bool) bool {
+	age := time.Since(e.readAt)
+	hasHole := s.Begin > e.known.Next()
+	isUncommitted := !hasValidCommit && s.End > 0
+	return (hasHole && age > rereadHole) || (isUncommitted && age > rereadUncommitted)
+}
+
+// startAt gives a partition without progress that of the origin, or that of an earlier release. The origin may be nil.
+func (s *PartitionStatus) startAt(began *origin, partition int32, earlier func() (map[int32]commit, error)) error {
+	s.Built = began.start(partition)
+	mayBeUpgraded := began == nil || began.Upgraded
+	if s.End <= 0 || !mayBeUpgraded {
+		return nil
+	}
+	all, err := earlier()
+	if err != nil && !IsDenied(err) {
+		return err
+	}
+	if p, isTempod := all[partition].position(); isTempod && p.Next() >= s.Next() {
+		s.Built = p
+	}
+	return nil
 }
 
 // start returns the progress of a partition on which no block-builder has worked. The origin may be nil.

@@ -263,6 +263,12 @@ func (r *jsonReader) one(info *fieldInfo, depth, values int) *JSONError {
 		}
 		return bad
 	}
+	r.appendScalar(info, v, b)
+	return nil
+}
+
+// appendScalar appends a number or some bytes with the tag of their field, unless protobuf leaves the value out.
+func (r *jsonReader) appendScalar(info *fieldInfo, v uint64, b []byte) {
 	always := info.oneof || info.repeated
 	switch info.typ.wire() {
 	case wireBytes:
@@ -280,7 +286,6 @@ func (r *jsonReader) one(info *fieldInfo, depth, values int) *JSONError {
 			r.out = binary.AppendUvarint(appendTag(r.out, info.num, wireVarint), v)
 		}
 	}
-	return nil
 }
 
 // largeInteger appends the intValue at a position as a doubleValue, if it is a number beyond 64 bits with a sign.

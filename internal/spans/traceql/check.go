@@ -245,9 +245,11 @@ func (c *checker) binary(b *Binary) (Type, *Error) {
 }
 
 func suggestMatch(b *Binary, l, r Type) string {
-	_, ok := b.Left.(*Attr)
+	_, isAttr := b.Left.(*Attr)
 	lit, isLit := b.Right.(*Lit)
-	if ok && isLit && r == TypeString && (l == TypeStatus || l == TypeKind) && isOperand(lit.Value.Str) {
+	comparesField := isAttr && isLit
+	quotesEnum := r == TypeString && (l == TypeStatus || l == TypeKind)
+	if comparesField && quotesEnum && isOperand(lit.Value.Str) {
 		return "write the word without quotes: " + clip(lit.Value.Str)
 	}
 	lOrR := func(t Type) bool { return l == t || r == t }
@@ -264,9 +266,9 @@ func suggestMatch(b *Binary, l, r Type) string {
 		return "a status is ok, error or unset"
 	case lOrR(TypeKind):
 		return "a kind is unspecified, internal, server, client, producer or consumer"
-	case ok && isLit && l == TypeString:
+	case comparesField && l == TypeString:
 		return "strings have quotes: " + strconv.Quote(clip(lit.Value.String()))
-	case ok && isLit && r == TypeString:
+	case comparesField && r == TypeString:
 		return "write it without quotes"
 	}
 	return "compare values of the same type"

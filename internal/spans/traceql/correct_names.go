@@ -23,23 +23,45 @@ var units = map[string]string{"ns": "ns", "us µs": "us", "ms msec millis millis
 
 // value rewrites a value, by the field that it is compared with.
 func (c *corrector) value() bool {
-	raw, field := c.next(0), LookupIntrinsic(c.previous(2))
-	text, isString := textOf(raw)
-	compared := among(comparisons, c.previous(1))
+	if !among(comparisons, c.previous(1)) {
+		return c.quotedString() || c.duration()
+	}
+	field := LookupIntrinsic(c.previous(2))
+	return c.typedValue(field) || c.quotedString() || c.duration() || c.bareWord(field)
+}
+
+// typedValue rewrites a value that the field has in another notation.
+func (c *corrector) typedValue(field Intrinsic) bool {
+	text, isString := textOf(c.next(0))
 	switch {
-	case compared && field == Status && c.enum(statusNames[:], "status_code_"):
-		return true
-	case compared && field == Kind && c.enum(kindNames[:], "span_kind_"):
-		return true
-	case compared && isString && field.Type() == TypeDuration && field != NotIntrinsic:
+	case field == Status:
+		return c.enum(statusNames[:], "status_code_")
+	case field == Kind:
+		return c.enum(kindNames[:], "span_kind_")
+	case isString && field != NotIntrinsic && field.Type() == TypeDuration:
 		return c.replace(1, text, "a duration has no quotes")
-	case isString && raw[0] == '"' && !isOperand(raw):
+	}
+	return false
+}
+
+// quotedString rewrites a string that the parser refuses.
+func (c *corrector) quotedString() bool {
+	raw := c.next(0)
+	text, isString := textOf(raw)
+	if !isString || isOperand(raw) {
+		return false
+	}
+	if raw[0] == '"' {
 		return c.replace(1, strconv.Quote(text), "a backslash is written twice, or the string in backticks")
-	case isString && !isOperand(raw):
-		return c.replace(1, strconv.Quote(text), `strings have straight double quotes, "…"`)
-	case c.duration():
-		return true
-	case !compared || isOperand(raw) || c.next(1) == "(" || !isName(raw):
+	}
+	return c.replace(1, strconv.Quote(text), `strings have straight double quotes, "…"`)
+}
+
+// bareWord rewrites a word that a field is compared with.
+func (c *corrector) bareWord(field Intrinsic) bool {
+	raw := c.next(0)
+	switch {
+	case isOperand(raw) || c.next(1) == "(" || !isName(raw):
 		return false
 	case among("true false", raw):
 		return c.replace(1, strings.ToLower(raw), "true and false are in lower case")
@@ -122,11 +144,13 @@ const resourcePrefixes = "service k8s host deployment cloud container process te
 // field rewrites a name without a scope.
 func (c *corrector) field() bool {
 	text := c.next(0)
-	if key, ok := textOf(c.next(2)); ok && c.next(1) == "[" && c.next(3) == "]" &&
-		strings.HasSuffix(text, "attributes") {
+	key, isString := textOf(c.next(2))
+	isIndexed := isString && c.next(1) == "[" && c.next(3) == "]"
+	if isIndexed && strings.HasSuffix(text, "attributes") {
 		return c.replace(4, attributeOf(strings.TrimSuffix(text, "attributes"), key), "attributes follow a dot")
 	}
-	if len(c.open) == 0 || !isName(text) || strings.HasSuffix(text, ".") || c.next(1) == "(" {
+	isField := isName(text) && !strings.HasSuffix(text, ".") && c.next(1) != "("
+	if len(c.open) == 0 || !isField {
 		return false
 	}
 	if text == "error" && c.next(1) == "=" && c.next(2) == "true" {
@@ -137,9 +161,11 @@ func (c *corrector) field() bool {
 			return c.replace(1, owner.String(), clip(text)+" is "+owner.String()+" here")
 		}
 	}
-	if isOperand(text) {
-		return false
-	}
+	return !isOperand(text) && c.unknownName(text)
+}
+
+// unknownName rewrites the name that another tool has for an intrinsic, or gives an attribute its scope.
+func (c *corrector) unknownName(text string) bool {
 	ours := otherNames[strings.ToLower(strings.NewReplacer(".", "", "_", "").Replace(text))]
 	if code, err := strconv.Atoi(c.next(2)); ours == "status" && err == nil && code >= len(statusNames) {
 		ours = "" // a status of HTTP

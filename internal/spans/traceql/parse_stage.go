@@ -34,10 +34,14 @@ func (p *parser) expression(min int) (node, *Error) {
 	return left, nil
 }
 
+func (n node) isScalar() bool { return n.kind == nodeScalar || n.kind == nodeNumber }
+
+func (n node) isMetric() bool { return n.kind == nodeMetric || n.kind == nodeNumber }
+
 // combine returns the node for two operands. Their kinds determine the meaning of the operator.
 func (p *parser) combine(l node, op Op, pos int, r node) (node, *Error) {
-	scalar := func(n node) bool { return n.kind == nodeScalar || n.kind == nodeNumber }
-	metric := func(n node) bool { return n.kind == nodeMetric || n.kind == nodeNumber }
+	scalars := l.isScalar() && r.isScalar()
+	isArithmetic := op >= OpAdd && op <= OpDiv
 	switch {
 	case l.kind == nodeSpanset && r.kind == nodeSpanset:
 		if op = op.structural(); !op.Boolean() && !op.Structural() {
@@ -46,11 +50,11 @@ func (p *parser) combine(l node, op Op, pos int, r node) (node, *Error) {
 		return node{kind: nodeSpanset, pos: l.pos, stage: &SpansetOp{Pos: pos, Op: op, Left: l.stage.(Spanset), Right: r.stage.(Spanset)}}, nil
 	case l.kind == nodeNumber && r.kind == nodeNumber:
 		return p.fold(l, op, pos, r)
-	case scalar(l) && scalar(r) && op.Comparison():
+	case scalars && op.Comparison():
 		return node{kind: nodeCompared, pos: l.pos, stage: &ScalarFilter{Pos: pos, Op: op, Left: l.asScalar(), Right: r.asScalar()}}, nil
-	case scalar(l) && scalar(r) && op >= OpAdd && op <= OpDiv:
+	case scalars && isArithmetic:
 		return node{kind: nodeScalar, pos: l.pos, scalar: &ScalarOp{Pos: pos, Op: op, Left: l.asScalar(), Right: r.asScalar()}}, nil
-	case metric(l) && metric(r) && op >= OpAdd && op <= OpDiv:
+	case l.isMetric() && r.isMetric() && isArithmetic:
 		return node{kind: nodeMetric, pos: l.pos, metric: &MetricOp{Pos: pos, Op: op, Left: l.asMetric(), Right: r.asMetric()}}, nil
 	case l.kind == nodeCompared || r.kind == nodeCompared:
 		return node{}, p.errorf(pos, "filter in one pipeline per side: ({…} | count() > 1) "+op.String()+" ({…})", "%q cannot combine a scalar filter with %s", op, nodeNames[other(l, r).kind])

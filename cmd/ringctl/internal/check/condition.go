@@ -44,22 +44,27 @@ func (o *waitOptions) parseCondition(ctx context.Context, s string) (Condition, 
 		}
 		return o.inRing(func(s *model.Snapshot, ring string) (bool, string) { return hasMembers(s, ring, n) }), nil
 	case strings.HasPrefix(name, "partition/") && arg != "":
-		id, err := cli.ParsePartition(strings.TrimPrefix(name, "partition/"))
-		if err != nil {
-			return nil, err
-		}
-		if reached := drainSteps[strings.ToLower(arg)]; reached != nil {
-			return o.forStep(ctx, id, reached), nil
-		}
-		if !slices.Contains([]string{"PENDING", "ACTIVE", "INACTIVE", "GONE"}, strings.ToUpper(arg)) {
-			return nil, cli.UsageError("unknown partition state %q: "+
-				"use PENDING, ACTIVE, INACTIVE, quiet, in-blocks, stoppable, removable or gone", arg)
-		}
-		return o.forPartition(id, arg), nil
+		return o.parsePartitionState(ctx, strings.TrimPrefix(name, "partition/"), arg)
 	}
 	return nil, cli.UsageError("unknown condition %q: "+
 		"use healthy, converged, joined=MEMBER, restarted=MEMBER, release=VERSION, gone=MEMBER, members=N "+
 		"or partition/ID=STATE", s)
+}
+
+// parsePartitionState returns the condition that a partition has a state, or has reached a step of its drain.
+func (o *waitOptions) parsePartitionState(ctx context.Context, partition, state string) (Condition, error) {
+	id, err := cli.ParsePartition(partition)
+	if err != nil {
+		return nil, err
+	}
+	if reached := drainSteps[strings.ToLower(state)]; reached != nil {
+		return o.forStep(ctx, id, reached), nil
+	}
+	if !slices.Contains([]string{"PENDING", "ACTIVE", "INACTIVE", "GONE"}, strings.ToUpper(state)) {
+		return nil, cli.UsageError("unknown partition state %q: "+
+			"use PENDING, ACTIVE, INACTIVE, quiet, in-blocks, stoppable, removable or gone", state)
+	}
+	return o.forPartition(id, state), nil
 }
 
 // inRing is InEveryView with the exact name of --ring. A ring that does not exist may still appear.

@@ -46,6 +46,15 @@ type nestedHeader struct {
 	stored                 bool  // the values are not compressed
 }
 
+// fits reports whether the sizes in a header are possible, if so many bytes follow it.
+func (h *nestedHeader) fits(bytesLeft int) bool {
+	room := min(h.compressed, h.uncompressed)
+	if min(room, h.values, h.rows, h.repetition, h.definition) < 0 {
+		return false
+	}
+	return h.repetition <= room-h.definition && h.compressed <= int64(bytesLeft) && h.uncompressed <= maxPageSize
+}
+
 // splitPage returns the page at the start of b, and the bytes after it.
 func splitPage(b []byte) (h nestedHeader, body, rest []byte, err error) {
 	r := compact{b: b}
@@ -61,18 +70,19 @@ func splitPage(b []byte) (h nestedHeader, body, rest []byte, err error) {
 	}
 	var encoding int64
 	r.each(func(id int, typ byte) bool {
-		switch {
-		case id == 1 && typ == tI32:
+		switch (thriftField{id, typ}) {
+		case thriftField{1, tI32}:
 			h.typ = format.PageType(r.int())
-		case id == 2 && typ == tI32:
+		case thriftField{2, tI32}:
 			h.uncompressed = r.int()
-		case id == 3 && typ == tI32:
+		case thriftField{3, tI32}:
 			h.compressed = r.int()
-		case id == 4 && typ == tI32:
-			h.crc, h.hasCRC = uint32(r.int()), true
-		case (id == 5 || id == 7) && typ == tStruct:
+		case thriftField{4, tI32}:
+			h.crc = uint32(r.int())
+			h.hasCRC = true
+		case thriftField{5, tStruct}, thriftField{7, tStruct}:
 			numbers(map[int]*int64{1: &h.values, 2: &encoding})
-		case id == 8 && typ == tStruct:
+		case thriftField{8, tStruct}:
 			numbers(map[int]*int64{1: &h.values, 3: &h.rows, 4: &encoding, 5: &h.definition, 6: &h.repetition})
 		default:
 			return false
@@ -80,9 +90,7 @@ func splitPage(b []byte) (h nestedHeader, body, rest []byte, err error) {
 		return true
 	})
 	h.encoding = format.Encoding(encoding)
-	room := min(h.compressed, h.uncompressed)
-	if r.bad || min(room, h.values, h.rows, h.repetition, h.definition) < 0 || h.repetition > room-h.definition ||
-		h.compressed > int64(len(r.b)) || h.uncompressed > maxPageSize {
+	if r.bad || !h.fits(len(r.b)) {
 		return h, nil, nil, damaged("page header")
 	}
 	return h, r.b[:h.compressed], r.b[h.compressed:], nil

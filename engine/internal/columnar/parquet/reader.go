@@ -317,30 +317,36 @@ func (r *compact) chunk() (c ChunkInfo) {
 	return c
 }
 
+// thriftField is the number of a field, and the type with which it is encoded.
+type thriftField struct {
+	id  int
+	typ byte
+}
+
 func (r *compact) chunkMeta(c *ChunkInfo) {
 	var size int64
 	r.each(func(id int, typ byte) bool {
-		switch {
-		case id == 4 && typ == tI32:
+		switch (thriftField{id, typ}) {
+		case thriftField{4, tI32}:
 			c.codec = format.CompressionCodec(r.int())
 			c.compressed = c.codec == format.Zstd
-		case id == 5 && typ == tI64:
+		case thriftField{5, tI64}:
 			c.Values = r.int()
-		case id == 6 && typ == tI64:
+		case thriftField{6, tI64}:
 			c.Uncompressed = r.int()
-		case id == 7 && typ == tI64:
+		case thriftField{7, tI64}:
 			size = r.int()
-		case id == 9 && typ == tI64:
+		case thriftField{9, tI64}:
 			c.Data = r.int()
-		case id == 11 && typ == tI64:
+		case thriftField{11, tI64}:
 			c.Start = r.int()
-		case id == 12 && typ == tStruct:
+		case thriftField{12, tStruct}:
 			r.statistics(c)
-		case id == 13 && typ == tList:
+		case thriftField{13, tList}:
 			c.allCoded = r.allCoded()
-		case id == 14 && typ == tI64:
+		case thriftField{14, tI64}:
 			c.Bloom = r.int()
-		case id == 15 && typ == tI32:
+		case thriftField{15, tI32}:
 			c.BloomLen = int(r.int())
 		default:
 			return false

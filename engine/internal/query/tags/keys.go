@@ -273,14 +273,18 @@ func (c *keyCollector) spanKeys(s *eval.Scan, rows columnar.Bitmap) error {
 	if (listsAll || !c.takesUnlisted()) && !inList {
 		return nil
 	}
-	return list.EachOverflow(ctx, rows, func(_ uint32, key []byte, _ *trace.Value) {
-		if c.knows(columnar.ScopeSpan, string(key)) || !utf8.Valid(key) {
-			return
-		}
-		if listsAll || c.takesUnlisted() || (!columnar.KeyHasID(key) && c.hasRoom(plainLists)) {
-			c.add(columnar.ScopeSpan, key)
-		}
-	})
+	return list.EachOverflow(ctx, rows, func(_ uint32, key []byte, _ *trace.Value) { c.addOverflowKey(key, listsAll) })
+}
+
+// addOverflowKey adds a key of an overflow list. listsAll says that its source lists all its keys.
+func (c *keyCollector) addOverflowKey(key []byte, listsAll bool) {
+	if c.knows(columnar.ScopeSpan, string(key)) || !utf8.Valid(key) {
+		return
+	}
+	takesAny := listsAll || c.takesUnlisted()
+	if takesAny || (!columnar.KeyHasID(key) && c.hasRoom(plainLists)) {
+		c.add(columnar.ScopeSpan, key)
+	}
 }
 
 // inColumns reports whether one of the rows has a value for a key.

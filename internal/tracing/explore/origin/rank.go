@@ -153,46 +153,12 @@ func (f *Finding) adopt(other Finding) {
 
 // explains reports whether another finding of the same time follows from this one, or only repeats it.
 func (f *Finding) explains(other Finding, services Map) bool {
-	same, suffers := f.Service == other.Service, slices.Contains(f.Victims, other.Service)
-	switch {
-	case other.Outside:
-		return same && ((f.Kind == other.Kind && f.Score >= other.Score) || (f.Kind != Queue && other.Kind == Queue))
-	case f.Outside && f.Target == other.Target: // a client of a shared dependency
-		return f.Kind != Queue || other.Kind == Queue || other.Kind == Silent
-	case f.Kind == Dependency && other.Kind == Pool && same: // slow calls hold their connections for longer
-		return muchLonger*f.Score >= other.Score
-	case f.Kind == Dependency && other.Kind == Queue && f.Target == other.Target: // a slow broker delivers late too
-		return f.Target != ""
-	case same && f.Part.isInstance() && other.Part.isInstance() && f.Kind.isDelay() && other.Kind.isDelay():
-		// All that a starved instance does is slow, but what it calls is not at fault.
-		if (f.Target == "") != (other.Target == "") {
-			return f.Target == ""
+	for _, rule := range explanations {
+		if explains, applies := rule(f, &other, services); applies {
+			return explains
 		}
-		return f.Score >= other.Score
-	case same && f.Kind == other.Kind && f.owner.isPooled() != other.owner.isPooled():
-		return other.owner.isPooled() // any operation says less than a named one
-	case same && f.Kind == MoreCalls && other.Kind == MoreCalls && f.Operation == other.Operation:
-		return f.Target != "" && (other.Target == "" || f.callTime >= other.callTime)
-	case same && f.Kind == other.Kind:
-		return f.Score >= other.Score
-	case same && other.Kind == Silent && other.Target != "": // a consumer that is far behind
-		return f.Kind == Queue || f.Kind.isDelay()
-	case f.Kind == Silent && other.Kind == FewerCalls && other.Target == f.Service:
-		return f.Counted == "" // the calls are still made
-	case other.Kind == Silent && other.Counted != "": // nothing calls it any more
-		ends := f.Kind == Silent || f.Kind == FewerCalls || f.Kind == Errors
-		return ends && slices.ContainsFunc(append([]string{f.Service}, f.Victims...), func(s string) bool {
-			return services.below(s)[other.Service]
-		})
-	case same && other.Kind == Errors && other.owner.caller != "": // refused connections and timeouts
-		return f.Kind == Silent || f.Kind == Errors || f.Kind == Work || f.Kind == Dependency || f.Kind == Pool
-	case same && other.Kind == Work && f.Kind == MoreCalls: // each call also costs the caller
-		return f.Operation == other.Operation || other.owner.isPooled()
-	case (same || suffers) && other.Kind == Queue: // a slow consumer falls behind
-		return f.Kind.isDelay() || f.Kind == MoreCalls
-	case f.Kind == Errors && (other.Kind == MoreCalls || other.Kind == FewerCalls): // retries and fallbacks
-		return same || suffers
 	}
+	suffers := slices.Contains(f.Victims, other.Service)
 	// Where a span is missing, its time or its error falls to a victim. That is rare, so it has much less evidence.
 	return suffers && (f.Kind == Errors) == (other.Kind == Errors) && f.Score >= weakerScore*other.Score
 }
