@@ -15,7 +15,7 @@ const VitalsSpan = 5 * time.Minute
 
 // Readings are the figures from the metrics of all processes. They are immutable, and nil stands for none.
 type Readings struct {
-	// Unit is what the vital signs count as accepted and refused, such as "spans".
+	// Unit names the things that the vital signs count as accepted and refused, such as "spans".
 	Unit string
 	// Vitals are those of the [VitalsSpan] before At, oldest first. They lack the times in which no process was read.
 	Vitals []Vitals

@@ -32,7 +32,7 @@ func TestRatesSurviveRestartsAndSilence(t *testing.T) {
 		{read("b", -900, 10), 200, false},
 		{read("b", 15, 20), 150, false}, // it has restarted
 		{silent, 100, true},
-		{read("b", 15, 40), 100, true}, // nobody knows when its spans have arrived
+		{read("b", 15, 40), 100, true}, // the time of its spans is unknown
 		{read("b", 15, 50), 200, false},
 	} {
 		now := 10 * (n + 1)
