@@ -44,6 +44,8 @@ type Config struct {
 	// Tenant and Token are sent unless they are empty.
 	Tenant, Token string
 	TLS           *tls.Config
+	// Actor names the caller in the audit log and the journal of tempod, unless it is empty.
+	Actor string
 	// Dial replaces the network dialer and the proxy of the environment.
 	Dial func(ctx context.Context, addr string) (net.Conn, error)
 	// Transport replaces the network, for a server in the same process.
@@ -157,6 +159,9 @@ func (c *Client) send(ctx context.Context, base string, r Request) (*Response, e
 	}
 	req.URL.RawQuery = r.Query.Encode()
 	req.Header.Set("Accept", cmp.Or(r.Accept, typeJSON))
+	if c.cfg.Actor != "" {
+		req.Header.Set("X-Ringctl-Actor", c.cfg.Actor)
+	}
 	if r.Body != nil {
 		req.Header.Set("Content-Type", cmp.Or(r.ContentType, typeJSON))
 	}

@@ -49,6 +49,7 @@ func (o *Options) Settings() (settings.Traces, error) {
 // credentials returns the configuration of a client without its servers.
 func (o *Options) credentials(t settings.Traces, cluster client.Config) (traceclient.Config, error) {
 	cfg := traceclient.Config{Tenant: t.Tenant, Timeout: o.Cluster.Timeout, Dial: o.Env.Dial}
+	cfg.Actor = model.Printable(o.Env.Getenv("RINGCTL_ACTOR"))
 	if cmp.Or(o.Cluster.TLS, o.Cluster.Context.TLS).SecretFile == "" { // the secret is for connections between nodes only
 		cfg.TLS = cluster.TLS
 	}
