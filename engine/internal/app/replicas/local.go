@@ -115,10 +115,17 @@ func (l Local) CannotStore() map[string]string {
 // WriteStatus lists the replicas that hold the same recent spans as those of this process. Its notes are
 // only about the tenants that shows accepts.
 func (l Local) WriteStatus(w io.Writer, shows func(tenantID string) bool) {
+	if len(l) == 0 {
+		fmt.Fprintln(w, "This process runs no ingester and no live-store. For all replicas, run: ringctl replicas")
+	}
 	t := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	for role, r := range l {
-		for _, p := range r.Status() {
-			name := strings.ToLower(strings.TrimPrefix(role.String(), "ROLE_"))
+		name := strings.ToLower(strings.TrimPrefix(role.String(), "ROLE_"))
+		others := r.Status()
+		if len(others) == 0 {
+			fmt.Fprintf(t, "%s\tshares its spans with no other replica\n", name)
+		}
+		for _, p := range others {
 			fmt.Fprintf(t, "%s\t%s\t%s\tlast equal %s ago\n", name, p.ID, p.State, p.Synced.Round(100*time.Millisecond))
 		}
 	}
