@@ -12,12 +12,14 @@ import (
 // AwayDisks returns the disks of tempod that may have spans outside the bucket and do not serve, sorted by name. The
 // processes report them from their records, so the list includes replicas that no ring has.
 func (p *Probes) AwayDisks() []ringapi.Absence {
-	byDisk, replaced := map[string]ringapi.Absence{}, p.replacedDisks()
+	byDisk := map[string]ringapi.Absence{}
+	replaced := p.replacedDisks()
 	for _, process := range p.Processes {
 		for i := 0; process.Report != nil && i < len(process.Report.Absent); i++ {
 			a := process.Report.Absent[i]
 			if replaced[a.Disk] { // also if gossip has not told this process yet
-				a.Name, a.InRing = a.Instance+"@"+a.Disk, false
+				a.Name = a.Instance + "@" + a.Disk
+				a.InRing = false
 			}
 			a.Name, a.Instance, a.Ring = Printable(a.Name), Printable(a.Instance), Printable(a.Ring)
 			a.Disk, a.Zone = Printable(a.Disk), Printable(a.Zone)

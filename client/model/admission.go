@@ -13,10 +13,13 @@ import (
 // A limit that refuses one tenant works as intended, however much that tenant sends. So tenants are counted, not bytes.
 // Neither result is a reason of a ring, because no stop makes it worse, and raising the limit may need a restart.
 func (p *Probes) LimitedTenants() (tenants []string, blocked bool) {
-	limited, sending, refused := set{}, 0, 0
+	limited := set{}
+	sending := 0
+	refused := 0
 	for _, process := range p.Processes {
 		if a := process.Admission; a != nil {
-			sending, refused = sending+a.Tenants, refused+a.Blocked
+			sending = sending + a.Tenants
+			refused = refused + a.Blocked
 			for _, id := range a.Limited {
 				limited[Printable(id)] = true
 			}
@@ -42,9 +45,11 @@ const writesRefused = "tenant limits refuse nearly all writes"
 // addLimits adds what the limits of tenants refuse.
 func (h *Headline) addLimits(s *Snapshot) {
 	limited, blocked := s.Probes().LimitedTenants()
-	h.LimitedTenants, h.blocked = len(limited), blocked
+	h.LimitedTenants = len(limited)
+	h.blocked = blocked
 	if blocked {
-		h.Verdict, h.Writes = Critical, Failing
+		h.Verdict = Critical
+		h.Writes = Failing
 	}
 }
 

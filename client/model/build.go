@@ -67,7 +67,8 @@ func Build(v *gossip.View, o Options) *Snapshot {
 			State: n.State.String(), Guest: IsGuest(n.Name), Instance: n.Meta.Instance, HTTPPort: int(n.Meta.HTTPPort)})
 	}
 	slices.SortFunc(s.Nodes, func(a, b Node) int { return strings.Compare(a.Name, b.Name) })
-	probes, failed := s.Probes(), o.failedNodes(v.Nodes)
+	probes := s.Probes()
+	failed := o.failedNodes(v.Nodes)
 	for addr, contact := range failed {
 		if contact != Refused {
 			s.Unreachable = append(s.Unreachable, s.nameAt(addr))

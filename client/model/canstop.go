@@ -211,7 +211,8 @@ func (s *stopChecks) addLeases(leases []Lease, own string) {
 	}
 	for _, l := range leases {
 		if !seen[l.ID] {
-			seen[l.ID], s.leases = true, append(s.leases, l)
+			seen[l.ID] = true
+			s.leases = append(s.leases, l)
 		}
 	}
 }
@@ -264,7 +265,8 @@ func newStopChecks(views []*Snapshot, req StopRequest) (*stopChecks, []string, e
 			for k := range r.Instances {
 				inst := &r.Instances[k]
 				if slices.Contains(req.IDs, inst.ID) || slices.Contains(req.Zones, inst.Zone) {
-					concerned, found[inst.ID] = true, true
+					concerned = true
+					found[inst.ID] = true
 				}
 			}
 			if !concerned {

@@ -206,7 +206,8 @@ func sharedCauses(all, troubled []*member) (out []Cause) {
 	taken := set{}
 	// failedIn returns the failed processes of a place. whole is true if it has no others, and is not the only place.
 	failedIn := func(placeOf func(*member) string, place string) (failed []*member, whole bool) {
-		others, serving := false, false
+		others := false
+		serving := false
 		for _, m := range all {
 			switch {
 			case placeOf(m) != place:

@@ -48,13 +48,15 @@ func (p *Probes) ClusterClock() Clock {
 		all = append(all, 0)
 	}
 	slices.Sort(all)
-	best, most := Clock{}, 0
+	best := Clock{}
+	most := 0
 	for from, to := 0, 0; from < len(all); from = to {
 		for to < len(all) && all[to]-all[from] <= MaxSkew {
 			to++
 		}
 		if to-from > most || (to-from == most && all[from] == 0) {
-			best, most = Clock{Known: true, Ahead: all[from]}, to-from
+			best = Clock{Known: true, Ahead: all[from]}
+			most = to - from
 		}
 	}
 	return best
@@ -62,7 +64,8 @@ func (p *Probes) ClusterClock() Clock {
 
 // WrongClocks returns the processes whose clocks differ from [Probes.ClusterClock], and by how much they are ahead.
 func (p *Probes) WrongClocks() map[*Process]time.Duration {
-	wrong, cluster := map[*Process]time.Duration{}, p.ClusterClock()
+	wrong := map[*Process]time.Duration{}
+	cluster := p.ClusterClock()
 	for _, process := range p.Processes {
 		if ahead := process.Clock.Ahead - cluster.Ahead; process.Clock.Known && ahead.Abs() > MaxSkew {
 			wrong[process] = ahead

@@ -14,11 +14,13 @@ import (
 func (s *Snapshot) judge() {
 	take := func(v Verdict, name, problem string) {
 		if v.Rank() > s.Verdict.Rank() {
-			s.Verdict, s.Problem = v, name+": "+problem
+			s.Verdict = v
+			s.Problem = name + ": " + problem
 		}
 	}
 	if missing := s.MissingRings(); missing != "" {
-		s.Verdict, s.Problem = Unknown, missing
+		s.Verdict = Unknown
+		s.Problem = missing
 	}
 	for i := range s.Rings {
 		take(s.Rings[i].Verdict, s.Rings[i].Name, s.Rings[i].Problem)

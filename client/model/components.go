@@ -117,7 +117,8 @@ func (c *census) listsAll() bool {
 // onlyWrites reports whether the cluster is set up without queries: it certainly has no querier, and no ring, process
 // or setting shows that it had one. A component that is missing there is no failure.
 func (c *census) onlyWrites() bool {
-	s, probes := c.view, c.view.Probes()
+	s := c.view
+	probes := c.view.Probes()
 	if slices.ContainsFunc(s.Rings, func(r Ring) bool { return r.spec().Serves == product.Queries }) {
 		return false
 	}
@@ -146,7 +147,8 @@ func (n *Node) ProcessID() string {
 
 // addNodes adds the gossip nodes that have not described themselves, unless they have left or were replaced.
 func (c *census) addNodes(failed map[string]Contact) {
-	responded, removed := set{}, set{}
+	responded := set{}
+	removed := set{}
 	for _, p := range c.view.Probes().Processes {
 		responded[p.Node] = true
 		if n := c.nodes[p.Name]; n != nil && n.Instance != "" {
@@ -162,7 +164,8 @@ func (c *census) addNodes(failed map[string]Contact) {
 	}
 	for i := range c.view.contents.nodes {
 		raw := &c.view.contents.nodes[i]
-		n, status := c.nodes[Printable(raw.Name)], statusOf(raw, failed)
+		n := c.nodes[Printable(raw.Name)]
+		status := statusOf(raw, failed)
 		p := ComponentProcess{ID: n.ProcessID(), Addr: n.Addr, Pod: c.pods.find(n.ProcessID(), n.Addr)}
 		if n.Guest || status == nodematch.Left || responded[n.Addr] || responded[p.ID] {
 			continue
@@ -172,7 +175,8 @@ func (c *census) addNodes(failed map[string]Contact) {
 		if p.Pod != nil {
 			found.target = p.Pod.Component
 		}
-		c.candidates, c.unread = append(c.candidates, found), c.unread || status == nodematch.Alive
+		c.candidates = append(c.candidates, found)
+		c.unread = c.unread || status == nodematch.Alive
 	}
 }
 
@@ -187,7 +191,9 @@ func (c *census) addExpected() {
 		}
 		p.judge(status)
 		if p.Pod != nil && p.Pod.Status != "Running" {
-			p.Health, p.trouble, p.Evidence = Unhealthy, Down, "pod: "+p.Pod.Status
+			p.Health = Unhealthy
+			p.trouble = Down
+			p.Evidence = "pod: " + p.Pod.Status
 		}
 		c.candidates = append(c.candidates, candidate{ComponentProcess: p, target: e.Target})
 	}
@@ -197,11 +203,16 @@ func (c *census) addExpected() {
 func (p *ComponentProcess) judge(status nodematch.Status) {
 	switch result := judgeNode(status); {
 	case result.serves:
-		p.Health, p.Evidence = HealthUnknown, "readiness unknown"
+		p.Health = HealthUnknown
+		p.Evidence = "readiness unknown"
 	case result.unknown:
-		p.Health, p.Evidence, p.trouble = HealthUnknown, result.evidence, NoResponse
+		p.Health = HealthUnknown
+		p.Evidence = result.evidence
+		p.trouble = NoResponse
 	default:
-		p.Health, p.Evidence, p.trouble = Unhealthy, result.evidence, Down
+		p.Health = Unhealthy
+		p.Evidence = result.evidence
+		p.trouble = Down
 	}
 }
 
@@ -211,7 +222,9 @@ func (c *census) responder(p *Process, spec *product.Component) ComponentProcess
 	out.Pod = c.pods.find(out.ID, p.Node)
 	out.Health, out.waits = Healthy, spec.Waits != "" && strings.Contains(p.NotReady, spec.Waits)
 	if p.NotReady != "" && !p.isCatchingUp() && (out.waits || !p.servesUnready(nil)) {
-		out.Health, out.Evidence, out.trouble = Unhealthy, "not ready: "+p.NotReady, Unready
+		out.Health = Unhealthy
+		out.Evidence = "not ready: " + p.NotReady
+		out.trouble = Unready
 	}
 	return out
 }
@@ -255,13 +268,16 @@ func (c *Component) judge(complete bool) {
 		case p.trouble == "":
 			complete = false
 		default:
-			troubled, uncertain = append(troubled, p.ID+" ("+p.Evidence+")"), uncertain || p.trouble == NoResponse
+			troubled = append(troubled, p.ID+" ("+p.Evidence+")")
+			uncertain = uncertain || p.trouble == NoResponse
 		}
 	}
-	c.Verdict, c.Unseen = OK, c.HealthyCount == 0 && !complete
+	c.Verdict = OK
+	c.Unseen = c.HealthyCount == 0 && !complete
 	switch {
 	case c.HealthyCount == 0 && complete && len(troubled) == 0:
-		c.Verdict, c.Problem = Critical, "no process runs it"
+		c.Verdict = Critical
+		c.Problem = "no process runs it"
 	case c.HealthyCount == 0 && complete && uncertain:
 		c.Verdict, c.Problem = Unknown, "no process is known to serve: "+JoinSome(troubled)
 	case c.HealthyCount == 0 && complete:

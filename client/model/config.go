@@ -64,8 +64,10 @@ func ConfigPaths() []string {
 type identity struct{ id, host, port, zone string }
 
 func (p *Process) identity(key string) identity {
-	c, spec := p.Config, specOf(p.Product, key)
-	path, serverPort := c.ringPath(key), c.Text("server.grpc_listen_port")
+	c := p.Config
+	spec := specOf(p.Product, key)
+	path := c.ringPath(key)
+	serverPort := c.Text("server.grpc_listen_port")
 	if spec.RegistersHTTPPort {
 		serverPort = c.Text("server.http_listen_port")
 	}

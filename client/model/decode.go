@@ -35,7 +35,8 @@ type contents struct {
 }
 
 func newContents(v *gossip.View, o Options) *contents {
-	o.Previous, o.Values = nil, nil
+	o.Previous = nil
+	o.Values = nil
 	return &contents{nodes: v.Nodes, options: o, rings: map[string]*ring.Desc{}, reported: map[string]reported{},
 		partitions: map[string]*partition.Desc{}, prints: map[string]Fingerprint{},
 		configs: map[string]ring.Config{}, down: map[string][]string{}}

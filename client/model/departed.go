@@ -85,7 +85,8 @@ func (s *Snapshot) absent(r *Ring) []absence {
 	}
 	for _, a := range slices.Concat(s.unregistered(r), s.siblingPods(r)) {
 		if !known[a.id] {
-			known[a.id], out = true, append(out, a)
+			known[a.id] = true
+			out = append(out, a)
 		}
 	}
 	slices.SortFunc(out, func(a, b absence) int { return strings.Compare(a.id, b.id) })

@@ -72,7 +72,8 @@ func forBoth[T any, K interface{ ~string | ~int32 }](a, b []T, name func(*T) K, 
 			b = b[1:]
 		default:
 			f(&a[0], &b[0])
-			a, b = a[1:], b[1:]
+			a = a[1:]
+			b = b[1:]
 		}
 	}
 }

@@ -23,7 +23,8 @@ func (p *Probes) RefusedWrites() (reason Reason, ok bool) {
 		if a == nil {
 			continue
 		}
-		sum.Total, sum.Refused = sum.Total+a.Total, sum.Refused+a.Refused
+		sum.Total = sum.Total + a.Total
+		sum.Refused = sum.Refused + a.Refused
 		if a.Refused > 0 {
 			reason.Instances = append(reason.Instances, process.DisplayName())
 		}
@@ -34,7 +35,8 @@ func (p *Probes) RefusedWrites() (reason Reason, ok bool) {
 	if sum.Refused <= 0 || sum.Refused*10 < sum.Total {
 		return Reason{}, false
 	}
-	reason.Code, reason.Verdict = ReasonWritesRefused, Warning
+	reason.Code = ReasonWritesRefused
+	reason.Verdict = Warning
 	if sum.Refused*10 >= sum.Total*9 {
 		reason.Verdict = Critical
 	}
@@ -66,7 +68,8 @@ func (s Stall) String() string {
 func (p *Process) progressOf(work ringapi.Work) (stalled string, known bool) {
 	for i := 0; p != nil && i < len(p.Progress) && stalled == ""; i++ {
 		if p.Progress[i].Work == work {
-			stalled, known = Printable(p.Progress[i].Stalled), true
+			stalled = Printable(p.Progress[i].Stalled)
+			known = true
 		}
 	}
 	return stalled, known
@@ -76,7 +79,8 @@ func (p *Process) progressOf(work ringapi.Work) (stalled string, known bool) {
 // process tells enough. The listing is never among it, because its failure shows in queries.
 func (p *Probes) Stalls() (stalls []Stall, unknown []ringapi.Work) {
 	for _, work := range ringapi.AllWork() {
-		stall, anyKnown := Stall{Work: work, Verdict: Warning}, false
+		stall := Stall{Work: work, Verdict: Warning}
+		anyKnown := false
 		if work == ringapi.WorkUploads {
 			stall.Verdict = Critical
 		}
@@ -135,7 +139,8 @@ func (s *Snapshot) stalledUploads(r *Ring, ids []string) (reasons, limits []Reas
 	if !r.spec().TakesWrites || !slices.ContainsFunc(r.Instances, hasStalled) {
 		return nil, nil
 	}
-	storage, losing := s.storageOf(r), false
+	storage := s.storageOf(r)
+	losing := false
 	// An instance that was not read shares the bucket with an instance that has stalled.
 	stalled := r.idsWhere(func(i *Instance) bool {
 		evidence, known := i.process.progressOf(ringapi.WorkUploads)

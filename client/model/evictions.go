@@ -69,7 +69,8 @@ func MergeEvictions(leases []Lease) []Lease {
 		}
 		name := callerOf(l)
 		if _, known := guards[name]; !known {
-			guards[name], out = len(out), append(out, Lease{Holder: name, Reason: l.Reason})
+			guards[name] = len(out)
+			out = append(out, Lease{Holder: name, Reason: l.Reason})
 		}
 		merged := &out[guards[name]]
 		merged.Instances = append(merged.Instances, l.Instances...)

@@ -55,7 +55,9 @@ func (c *contents) registered(key string) (out []*Process) {
 // given these settings, and report defaults.
 func (c *contents) reportedSettings(key, known string) reported {
 	var out reported
-	probes, spec, users := c.probes(), specOf(known, key), map[*Process]bool{}
+	probes := c.probes()
+	spec := specOf(known, key)
+	users := map[*Process]bool{}
 	// Ingesters place nothing, and some charts give them no settings for that. Those of tempod copy from each other.
 	readersDecide := spec.Ingesters != nil && known != "" && !product.Named(known).Native &&
 		len(probes.running("distributor")) > 0 && len(probes.running("querier")) > 0
@@ -90,7 +92,8 @@ func (r *reported) add(process *Process, key string) {
 	if !ok {
 		return
 	}
-	block, native := process.Config.Ring(key), product.Named(process.Product).Native
+	block := process.Config.Ring(key)
+	native := product.Named(process.Product).Native
 	if native && block["single_copy_alone"] == true {
 		r.singleCopyAlone = true
 	}
@@ -187,7 +190,8 @@ func (s *Snapshot) placements(r *Ring) []*ring.Ring {
 	for _, factor := range factors {
 		for _, aware := range r.possible.zoneAware {
 			cfg := ring.Config{ReplicationFactor: factor, ZoneAwareness: aware, ExcludedZones: r.reported.excluded}
-			placed, strategies := keyspace.NewRing(s.contents.rings[r.Key], cfg), r.strategies(factor)
+			placed := keyspace.NewRing(s.contents.rings[r.Key], cfg)
+			strategies := r.strategies(factor)
 			if !s.Probed() {
 				strategies = strategies[:1]
 			}
@@ -235,7 +239,8 @@ func (s *Snapshot) Facts(r *Ring) []Fact {
 	var out []Fact
 	add := func(name, value string, from Source, otherwise string) {
 		if !from.Known() && s.Probed() {
-			value, from = otherwise, SourceUnknown
+			value = otherwise
+			from = SourceUnknown
 		}
 		out = append(out, Fact{r.Name, name, value, from})
 	}

@@ -77,7 +77,8 @@ func (g *Guard) Halt() string {
 
 // Progress returns a text such as "3 of 6 pods, done at about 14:20 UTC"; "" if there is no work.
 func (g *Guard) Progress(now time.Time) string {
-	text, layout := fmt.Sprintf("%d of %s", g.Done, Plural(g.Total, "pod")), "15:04 UTC"
+	text := fmt.Sprintf("%d of %s", g.Done, Plural(g.Total, "pod"))
+	layout := "15:04 UTC"
 	switch {
 	case g.Total == 0 || g.inactive():
 		return ""
@@ -98,7 +99,8 @@ func (s *Snapshot) GuardText() string {
 	if g == nil {
 		return ""
 	}
-	text, command := "the guard is "+string(g.State), "ringctl --kube "+g.Namespace+" guard "
+	text := "the guard is " + string(g.State)
+	command := "ringctl --kube " + g.Namespace + " guard "
 	if g.State == GuardPaused {
 		text += " by " + g.PausedBy
 	}
@@ -139,7 +141,8 @@ func (s *Snapshot) abandoned() (ids []string) {
 // ShownLeases returns the leases for display. Those of a guard that no longer acts still count until they expire,
 // because they may cover a gap in queries. Their reason says so.
 func (s *Snapshot) ShownLeases() []Lease {
-	leases, g := MergeEvictions(s.Probes().Leases), s.Guard()
+	leases := MergeEvictions(s.Probes().Leases)
+	g := s.Guard()
 	if i := slices.IndexFunc(leases, func(l Lease) bool { return g.inactive() && l.Holder == g.Name }); i >= 0 {
 		leases[i].Reason = "the guard is " + string(g.State) + ", so it expires then"
 	}

@@ -89,12 +89,7 @@ func (s *Snapshot) PlanHandovers(id string, final bool) (out []Handover) {
 		h := Handover{Ring: r.Key, ID: id, Addr: i.Addr, Product: r.known().Name, Final: final,
 			Flush: final || len(losing) > 0, Gap: Duration(gap), Stage: HandoverDrained}
 		if final {
-			h.Stage = HandoverDraining
-			s.findPartition(&h)
-			h.GivesUpTokens = h.Partitions == "" && r.ingesters().TokenDrain != nil && s.TokenDrainObstacle(r) == ""
-			if h.Partitions != "" || h.BecomesReadOnly() { // the drain outlasts the gap
-				h.Gap = 0
-			}
+			s.planDrain(&h, r)
 		}
 		if lacksSetting(own.Exit, i) && flushesItself(own.Storage, i.process.Config, i.Pod) {
 			h.Flush = false // its entry is removed afterwards
@@ -107,6 +102,16 @@ func (s *Snapshot) PlanHandovers(id string, final bool) (out []Handover) {
 		}
 	}
 	return out
+}
+
+// planDrain completes the handover of an instance that does not return.
+func (s *Snapshot) planDrain(h *Handover, r *Ring) {
+	h.Stage = HandoverDraining
+	s.findPartition(h)
+	h.GivesUpTokens = h.Partitions == "" && r.ingesters().TokenDrain != nil && s.TokenDrainObstacle(r) == ""
+	if h.Partitions != "" || h.BecomesReadOnly() { // the drain outlasts the gap
+		h.Gap = 0
+	}
 }
 
 // TokenDrainObstacle returns the reason why the ingesters of a ring cannot be drained by removing their tokens,
@@ -168,7 +173,8 @@ func (s *Snapshot) findPartition(h *Handover) {
 		r := &s.PartitionRings[n]
 		for _, o := range r.AllOwners() {
 			if o.Instance == h.ID && r.InstanceRing == h.Ring && !r.Unused && !r.sharded {
-				h.Partitions, h.Partition = r.Key, o.Partition
+				h.Partitions = r.Key
+				h.Partition = o.Partition
 			}
 		}
 	}

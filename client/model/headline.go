@@ -101,10 +101,12 @@ func HeadlineOf(views ...*Snapshot) Headline {
 	slices.Sort(h.NoMargin)
 	slices.Sort(h.exhausted)
 	if len(views) > 1 && len(Islands(views)) > 1 {
-		h.Verdict, h.Causes = Critical, []Cause{{Scope: OfCluster, Trouble: CutOff}}
+		h.Verdict = Critical
+		h.Causes = []Cause{{Scope: OfCluster, Trouble: CutOff}}
 		h.set(product.Writes|product.Queries, MayFail)
 	} else if len(h.Causes) == 0 || s.MissingRings() != "" {
-		h.Causes, h.Problem = nil, s.Problem
+		h.Causes = nil
+		h.Problem = s.Problem
 	}
 	h.requireChecks(s)
 	h.Text = h.sentence()
@@ -168,9 +170,11 @@ func (h *Headline) addLeeway(s *Snapshot, r *Ring, margin int, degraded bool) {
 	case len(l.Refused) == 0:
 		h.addMargin(component, 1, degraded)
 	case margin > 0 && l.isUnknown():
-		h.parts, h.isDoubtful = h.parts+1, true
+		h.parts = h.parts + 1
+		h.isDoubtful = true
 	case l.Objection.Ring != r.Name:
-		h.parts, h.isHeld = h.parts+1, h.isHeld || l.Objection.Ring == ""
+		h.parts = h.parts + 1
+		h.isHeld = h.isHeld || l.Objection.Ring == ""
 		h.isDoubtful = true // the part that has the reason may be one that no request needs
 	default:
 		h.addMargin(component, 0, degraded || len(s.absent(r)) > 0)

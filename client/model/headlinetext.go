@@ -40,7 +40,8 @@ func (h *Headline) sentence() string {
 	if len(h.Unseen) > 0 {
 		unseen = "no " + enumerate(h.Unseen, "or") + " is visible"
 	}
-	effect, cause := h.effect(), ""
+	effect := h.effect()
+	cause := ""
 	for _, byName := range []bool{true, false} {
 		cause = join(cmp.Or(describeCauses(h.Causes, byName), h.Problem), h.refusals())
 		switch { // one fault of the bucket often stalls all work, so only the most urgent stall is named
@@ -86,9 +87,11 @@ func (h *Headline) effect() string {
 
 // margin describes what the cluster can still lose. It is empty if requests or background work fail already.
 func (h *Headline) margin() string {
-	one, none := "any one", "any"
+	one := "any one"
+	none := "any"
 	if len(h.Causes) > 0 {
-		one, none = "one more", "another"
+		one = "one more"
+		none = "another"
 	}
 	isLimited := func(component string) bool { return h.limited[component] != nil }
 	exhausted := slices.DeleteFunc(slices.Clone(h.exhausted), isLimited)
@@ -170,12 +173,14 @@ func (c Cause) String() string { return describeAlike([]Cause{c}, true) }
 func describeCauses(causes []Cause, byName bool) string {
 	var clauses []string
 	for len(causes) > 0 {
-		first, n := causes[0], 1
+		first := causes[0]
+		n := 1
 		for n < len(causes) && causes[n].Scope == first.Scope && causes[n].Trouble == first.Trouble &&
 			!causes[n].Partial && !first.Partial {
 			n++
 		}
-		clauses, causes = append(clauses, describeAlike(causes[:n], byName)), causes[n:]
+		clauses = append(clauses, describeAlike(causes[:n], byName))
+		causes = causes[n:]
 	}
 	return strings.Join(clauses, ", ")
 }
@@ -187,12 +192,15 @@ const mostNamed = 3
 func describeAlike(causes []Cause, byName bool) string {
 	first := causes[0]
 	var names []string
-	processes, byNoun := 0, map[string]int{}
+	processes := 0
+	byNoun := map[string]int{}
 	for _, c := range causes {
-		names, processes = append(names, c.Name), processes+len(c.Processes)
+		names = append(names, c.Name)
+		processes = processes + len(c.Processes)
 		byNoun[c.noun]++
 	}
-	subject, several := enumerate(names, "and"), len(names) > 1
+	subject := enumerate(names, "and")
+	several := len(names) > 1
 	switch {
 	case first.Scope == OfCluster:
 		return "the cluster is split"

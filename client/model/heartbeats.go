@@ -38,7 +38,8 @@ func (c *contents) newestHeartbeat(now time.Time) int64 {
 			switch t := i.Timestamp; {
 			case i.State == ring.Left || t <= 0:
 			case t > limit:
-				ahead, byID[id] = append(ahead, t), max(t, byID[id])
+				ahead = append(ahead, t)
+				byID[id] = max(t, byID[id])
 			case t > newest[2]:
 				newest[2] = t
 				slices.SortFunc(newest[:], func(a, b int64) int { return cmp.Compare(b, a) })

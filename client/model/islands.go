@@ -20,12 +20,14 @@ func Islands(views []*Snapshot) [][]string {
 		if _, done := island[v.From]; done {
 			continue
 		}
-		n, todo := len(out), []string{v.From}
+		n := len(out)
+		todo := []string{v.From}
 		island[v.From] = n
 		var group []string
 		for len(todo) > 0 {
 			at := todo[0]
-			todo, group = todo[1:], append(group, at)
+			todo = todo[1:]
+			group = append(group, at)
 			for other := range alive {
 				if _, done := island[other]; !done && connected(at, other, alive) {
 					island[other] = n

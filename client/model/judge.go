@@ -114,9 +114,11 @@ func (j *judge) withLeased(leases []Lease) *judge {
 			skip[r.Instances[i].ID] = true
 		}
 	}
-	zones, zonesOfSets := map[string]string{}, j.ring.statefulSetZones()
+	zones := map[string]string{}
+	zonesOfSets := j.ring.statefulSetZones()
 	for _, t := range j.ring.Tombstones {
-		skip[t.ID], zones[t.ID] = false, t.Zone
+		skip[t.ID] = false
+		zones[t.ID] = t.Zone
 	}
 	for _, a := range j.absent {
 		skip[a.id] = true
@@ -168,7 +170,8 @@ func (j *judge) decideInStages(h Hypothesis) Judgement {
 	for a := range j.attempts(&h, bases) {
 		failures := j.failures(&h, a)
 		if j.ring.background() != "" {
-			paused, failures = append(paused, failures...), nil
+			paused = append(paused, failures...)
+			failures = nil
 		}
 		if len(failures) > 0 {
 			out.Reasons = j.explain(a, failures)
@@ -195,7 +198,9 @@ func (j *judge) decideInStages(h Hypothesis) Judgement {
 // apply returns the scenario after a change.
 func (j *judge) apply(h *Hypothesis, before *scenario) *scenario {
 	return before.changed(func(c *scenario) {
-		c.removed, c.added, c.cautious = set{}.with(h.Remove...), h.Add, len(h.Stop) > 0
+		c.removed = set{}.with(h.Remove...)
+		c.added = h.Add
+		c.cautious = len(h.Stop) > 0
 		c.down = c.down.with(slices.Concat(h.Stop, h.Remove)...)
 		if c.cautious { // a LEAVING instance may still serve queries, but not for long
 			c.down = c.down.with(j.ring.idsWhere(func(i *Instance) bool { return i.State == "LEAVING" })...)

@@ -28,10 +28,12 @@ func Representative(views []*Snapshot) *Snapshot {
 	rank := func(v *Snapshot) []int {
 		return []int{len(v.Disputed()), -len(v.Rings) - len(v.PartitionRings), -alike[v.entries()]}
 	}
-	best, bestRank := views[0], rank(views[0])
+	best := views[0]
+	bestRank := rank(views[0])
 	for _, v := range views[1:] {
 		if r := rank(v); slices.Compare(r, bestRank) < 0 {
-			best, bestRank = v, r
+			best = v
+			bestRank = r
 		}
 	}
 	return best

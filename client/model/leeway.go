@@ -48,7 +48,8 @@ type stopMemo struct {
 
 // against returns the reasons against stopping some processes together. The caller holds the lock of the memo.
 func (s *Snapshot) against(ids []string) []StopReason {
-	m, key := &s.contents.stops, strings.Join(ids, "\x00")
+	m := &s.contents.stops
+	key := strings.Join(ids, "\x00")
 	if m.checks == nil {
 		var all []string
 		for i := range s.Rings {
@@ -135,7 +136,8 @@ func (s *Snapshot) sortOut(r *Ring, ids []string, l *Leeway) {
 	if len(s.against(ids)) > 0 && len(ids)*r.Tokens > mostJudgedTokens && r.Read != nil {
 		alike, others := s.alikeOf(r, ids)
 		s.sortOut(r, others, l)
-		ids, asked = alike, alike[:1]
+		ids = alike
+		asked = alike[:1]
 	}
 	reasons := s.against(asked)
 	switch {
@@ -235,7 +237,8 @@ func (s *Snapshot) Margins(key string) (write, read *Quorum) {
 			return nil
 		}
 		shown := *q
-		shown.Margin, shown.ZoneMargin = allowed, min(q.ZoneMargin, allowed)
+		shown.Margin = allowed
+		shown.ZoneMargin = min(q.ZoneMargin, allowed)
 		return &shown
 	}
 	return limited(write), limited(read)

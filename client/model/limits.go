@@ -40,9 +40,12 @@ func (j *judge) limits(h *Hypothesis, bases []attempt, pauses bool) (out []Reaso
 		if readOnly := r.idsWhere(func(i *Instance) bool { return i.ReadOnly }); len(readOnly) > 0 {
 			placed = placed.Without(readOnly...) // those that have given up their tokens have no flag in their entry
 		}
-		cfg, places, unit := placed.Config(), len(placed.Instances()), "instance"
+		cfg := placed.Config()
+		places := len(placed.Instances())
+		unit := "instance"
 		if cfg.ZoneAwareness && !slices.Contains(placed.Zones(), "") {
-			places, unit = len(placed.Zones()), "zone"
+			places = len(placed.Zones())
+			unit = "zone"
 		}
 		if places < cfg.ReplicationFactor {
 			return append(out, Reason{Code: LimitFewerCopies, Ring: r.Name, Text: fmt.Sprintf(

@@ -114,7 +114,9 @@ func (s *Snapshot) lookupInstances(r *Ring, req LookupRequest) Placement {
 		}
 	}
 	slices.SortFunc(p.Replicas, func(a, b Replica) int { return strings.Compare(a.ID, b.ID) })
-	p.WriteOK, p.ReadOK, p.ReadsOnly = err == nil || r.Write == nil || r.Unused, true, r.Kind == KindReads
+	p.WriteOK = err == nil || r.Write == nil || r.Unused
+	p.ReadOK = true
+	p.ReadsOnly = r.Kind == KindReads
 	if !p.WriteOK {
 		p.WriteError = err.Error()
 	}
@@ -122,7 +124,8 @@ func (s *Snapshot) lookupInstances(r *Ring, req LookupRequest) Placement {
 	n := slices.IndexFunc(r.Reasons, func(reason Reason) bool { return reason.Code == ReasonReadQuorum })
 	oneIsEnough := r.Kind == KindReads && !r.spec().ReadsWholeRing
 	if n >= 0 && (!oneIsEnough || !slices.ContainsFunc(p.Replicas, func(i Replica) bool { return i.Read })) {
-		p.ReadOK, p.ReadError = false, r.Reasons[n].Text
+		p.ReadOK = false
+		p.ReadError = r.Reasons[n].Text
 	}
 	return p
 }

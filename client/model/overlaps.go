@@ -51,7 +51,8 @@ func (s *Snapshot) Overlaps(r *Ring) *Overlaps {
 	for n, id := range o.ids {
 		number[id], healthy[n] = n, r.IsHealthyCopy(&r.Instances[n])
 	}
-	placed, op := whole.Writable(), ring.Write
+	placed := whole.Writable()
+	op := ring.Write
 	if r.Kind == KindReads {
 		op = ring.Reporting
 	} else {

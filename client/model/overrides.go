@@ -86,7 +86,8 @@ func (p *Probes) shards(productName, ringName string, ofPartitions bool) Shards 
 	case described.Native:
 		out.Default, out.ByTenant, out.Known = p.shardSizes()
 	case o != nil:
-		out.Default, out.Known = int(o.Number(OtherTenants, out.Setting)), !o.Partial
+		out.Default = int(o.Number(OtherTenants, out.Setting))
+		out.Known = !o.Partial
 		for tenant := range o.Tenants {
 			if size := int(o.Number(tenant, out.Setting)); size != out.Default {
 				out.ByTenant[tenant] = size

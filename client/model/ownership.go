@@ -40,7 +40,8 @@ func holdingsOf(placing *ring.Ring) holdings {
 	for n, keys := range placing.Holdings() {
 		if i := &placing.Instances()[n]; len(i.Tokens) > 0 {
 			h.byID[i.ID] = keyspace.Rounded(100 * float64(keys) / keyspace.Size)
-			all, byZone[i.Zone] = append(all, h.byID[i.ID]), append(byZone[i.Zone], h.byID[i.ID])
+			all = append(all, h.byID[i.ID])
+			byZone[i.Zone] = append(byZone[i.Zone], h.byID[i.ID])
 		}
 	}
 	h.spread = spreadOf(all)
@@ -116,7 +117,8 @@ func spreadOf(shares []float64) Spread {
 	s := Spread{Min: math.Inf(1)}
 	sum := 0.0
 	for _, v := range shares {
-		s.Min, s.Max = min(s.Min, v), max(s.Max, v)
+		s.Min = min(s.Min, v)
+		s.Max = max(s.Max, v)
 		sum += v
 	}
 	s.Mean = sum / float64(len(shares))

@@ -29,7 +29,8 @@ type partitionRules struct {
 
 // rulesOf returns the rules of a partition ring in a cluster whose product is known, or "".
 func (s *Snapshot) rulesOf(r *PartitionRing, known string) partitionRules {
-	spec, probes := product.Named(r.Product).Partitions(r.Key), s.Probes()
+	spec := product.Named(r.Product).Partitions(r.Key)
+	probes := s.Probes()
 	rules := partitionRules{needs: spec, sharded: specOf(r.Product, r.Key).Kind == product.Sharded,
 		native: product.Named(r.Product).Native, readsByZone: known != "" && !spec.ReadsHalf, lookbackFrom: SourceDefault}
 	if spec.WritePath != "" {
@@ -166,7 +167,10 @@ func (o *Owner) Readable() bool {
 func ownerOf(id string, o partition.Owner, instances map[string]*Instance) Owner {
 	out := Owner{ID: id, Instance: partition.InstanceOf(id, o.OwnedPartition), Partition: o.OwnedPartition, Since: UnixTime(o.UpdatedTimestamp), Health: NoInstance}
 	if i := instances[out.Instance]; i != nil {
-		out.Zone, out.Addr, out.State, out.Health = i.Zone, i.Addr, i.State, i.Health
+		out.Zone = i.Zone
+		out.Addr = i.Addr
+		out.State = i.State
+		out.Health = i.Health
 	}
 	return out
 }

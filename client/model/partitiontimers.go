@@ -34,7 +34,8 @@ func (s *Snapshot) TimersOf(r *PartitionRing, owners []Owner) (timers PartitionT
 		if ok && own != timers {
 			return PartitionTimers{}, false
 		}
-		timers, ok = own, true
+		timers = own
+		ok = true
 	}
 	return timers, ok
 }

@@ -41,18 +41,21 @@ func (p *Partition) Uncertain() bool {
 func (s *Snapshot) judgePartitions(r *PartitionRing) {
 	ps := problems{ring: r.Name}
 	c := s.ownersScenario(r)
-	failures, certain := c.partitionFailures(r), []failure(nil)
+	failures := c.partitionFailures(r)
+	certain := []failure(nil)
 	if len(failures) > 0 && r.InstanceRing != "" {
 		certain = c.hopeful().partitionFailures(r)
 	}
 	if !r.Unused {
 		r.judgeWhole(&ps)
 	}
-	r.Write, r.Read = nil, nil
+	r.Write = nil
+	r.Read = nil
 	for i := range r.Partitions {
 		p := &r.Partitions[i]
 		writes, reads := c.owners(r, p)
-		p.WritesNeed, p.ReadsNeed = writes.need, reads.need
+		p.WritesNeed = writes.need
+		p.ReadsNeed = reads.need
 		p.CanLose = nil
 		if reads.need > 0 && r.HoldsData() && (r.InstanceRing != "" || len(p.Owners) == 0) {
 			p.CanLose = new(marginOf(writes, reads))
@@ -63,18 +66,22 @@ func (s *Snapshot) judgePartitions(r *PartitionRing) {
 			f, k := &failures[n], slices.IndexFunc(certain, func(f failure) bool { return f.partition == p })
 			reason.Verdict = Unknown
 			if k >= 0 {
-				f, reason.Verdict = &certain[k], Critical
+				f = &certain[k]
+				reason.Verdict = Critical
 			} else if len(p.Owners) == 0 {
 				reason.Verdict = Critical
 			}
 			reason.Code, reason.Instances, reason.Text = f.code, f.instances, describePartition(f, reason.Verdict == Critical)
 		}
-		p.Verdict, p.Problem, p.Code = reason.Verdict, reason.Text, reason.Code
+		p.Verdict = reason.Verdict
+		p.Problem = reason.Text
+		p.Code = reason.Code
 		if p.CanLose != nil {
 			r.Write, r.Read = withPartition(r.Write, "write", p, writes), withPartition(r.Read, "read", p, reads)
 		}
 		if p.Verdict != OK {
-			reason.Ring, reason.Partitions = r.Name, []int32{p.ID}
+			reason.Ring = r.Name
+			reason.Partitions = []int32{p.ID}
 			reason.Text = fmt.Sprintf("partition %d: %s", p.ID, p.Problem)
 			ps.list = append(ps.list, reason)
 		}

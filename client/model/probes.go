@@ -199,7 +199,8 @@ func (p *Probes) QueryDelays() (lookback, newBlock time.Duration) {
 	for i := range described.Rings {
 		if spec := described.Rings[i].Partitions; spec != nil {
 			back, block, _ := p.delays(spec)
-			lookback, newBlock = max(lookback, back), max(newBlock, block)
+			lookback = max(lookback, back)
+			newBlock = max(newBlock, block)
 		}
 	}
 	return lookback, newBlock
@@ -212,7 +213,8 @@ func (p *Probes) delays(spec *product.Partitions) (lookback, newBlock time.Durat
 	newBlock, _ = spec.NewBlock.In(configs...)
 	for _, process := range p.Processes {
 		if r := process.Report; r != nil {
-			lookback, read = max(lookback, time.Duration(r.Lookback*float64(time.Second))), true
+			lookback = max(lookback, time.Duration(r.Lookback*float64(time.Second)))
+			read = true
 			newBlock = max(newBlock, time.Duration(r.BlockDelay*float64(time.Second)))
 		}
 	}

@@ -93,7 +93,8 @@ func DetectProducts(keys []string) []string { return product.Detect(keys) }
 // detectProducts returns the products of a cluster. What its processes say about themselves outranks what its keys
 // suggest: a new version of a product may add a key that only another product had.
 func (c *contents) detectProducts(keys []string, probes *Probes) []string {
-	found, reported := DetectProducts(keys), probes.Product()
+	found := DetectProducts(keys)
+	reported := probes.Product()
 	if reported == "" {
 		given := product.Named(c.options.Product)
 		if len(found) == 1 && slices.Contains(product.Writers(keys...), given) {

@@ -69,7 +69,8 @@ func anyReplica(r *ring.Ring, now time.Time) *Quorum {
 		return q
 	}
 	slices.Sort(tokens)
-	all, lost := keyspace.AllHealthy(r), uint32(0)
+	all := keyspace.AllHealthy(r)
+	lost := uint32(0)
 	for n, token := range tokens {
 		replicas := keyspace.ReplicasOf(all, token-1, ring.Reporting)
 		alive := 0
@@ -96,9 +97,12 @@ func anyReplica(r *ring.Ring, now time.Time) *Quorum {
 
 // readMargin replaces the margin of the worst range by the margin of the whole ring.
 func (q *Quorum) readMargin(report *ring.QuorumReport) {
-	q.Margin, q.OK = report.Whole, report.WholeErr == nil
+	q.Margin = report.Whole
+	q.OK = report.WholeErr == nil
 	if q.OK {
-		q.Without, q.RangesWithout, q.Blocking = 0, 0, nil
+		q.Without = 0
+		q.RangesWithout = 0
+		q.Blocking = nil
 		return
 	}
 	q.Without = 100

@@ -74,7 +74,8 @@ func (j *instanceJudge) assessHeartbeat(entry *ring.Instance, node nodematch.Sta
 // judge weighs the evidence about an instance, the weakest first: its heartbeat, its gossip node, its readiness, and
 // the outcome of real requests.
 func (j *instanceJudge) judge(id string, entry *ring.Instance) Instance {
-	node, now := j.nodes.Status(id, entry.Addr), j.options.Now
+	node := j.nodes.Status(id, entry.Addr)
+	now := j.options.Now
 	if j.options.Probes == nil {
 		return j.ring.instanceOf(id, entry, judgeInstance(entry, node, now, j.timeout), now)
 	}
@@ -98,7 +99,9 @@ func (j *instanceJudge) judge(id string, entry *ring.Instance) Instance {
 		result.evidence += ", readiness unknown"
 	}
 	if why := refusal(j.ring, p, calls); why != "" && result.serves {
-		result.health, result.refuses, result.evidence = Unhealthy, true, why
+		result.health = Unhealthy
+		result.refuses = true
+		result.evidence = why
 	}
 	out := j.ring.instanceOf(id, entry, result, now)
 	out.Readiness, out.process, out.Namesakes = readiness, p, j.processes.namesakes(Raw(id), j.ring.spec().Target())
@@ -138,7 +141,8 @@ func (j *instanceJudge) separateAddresses() {
 	if !r.Kind.hasReplicas() && !r.spec().TakesWrites { // nothing calls its instances
 		return
 	}
-	first, shared := make(map[string]*Instance, len(r.Instances)), map[string][]*Instance{}
+	first := make(map[string]*Instance, len(r.Instances))
+	shared := map[string][]*Instance{}
 	for n := range r.Instances {
 		switch i := &r.Instances[n]; {
 		case !i.serves || i.Addr == "" || strings.HasSuffix(i.Addr, ":0"):
@@ -166,8 +170,13 @@ func (j *instanceJudge) separateAddresses() {
 
 // fail records that an instance does not serve, or that this is unknown.
 func (i *Instance) fail(health Health, evidence string) {
-	i.Health, i.Evidence, i.uncertain = health, evidence, health == HealthUnknown
-	i.serves, i.refuses, i.CountsForWrite, i.CountsForRead = false, false, false, false
+	i.Health = health
+	i.Evidence = evidence
+	i.uncertain = health == HealthUnknown
+	i.serves = false
+	i.refuses = false
+	i.CountsForWrite = false
+	i.CountsForRead = false
 }
 
 // refine corrects the status of an instance's node by the result of its probe.

@@ -118,12 +118,14 @@ func (j *judge) predict(a attempt, f *failure) string {
 }
 
 func (j *judge) predictQuorum(a attempt, f *failure) string {
-	r, q := j.ring, f.quorum
+	r := j.ring
+	q := f.quorum
 	before := r.Write
 	if f.code == ReasonReadQuorum {
 		before = r.Read
 	}
-	factor, cause := a.after.placed.Config().ReplicationFactor, "without "+r.lacking(f)
+	factor := a.after.placed.Config().ReplicationFactor
+	cause := "without " + r.lacking(f)
 	if len(f.instances) == 0 {
 		cause = "with too few instances or zones"
 	}
@@ -193,10 +195,12 @@ func (j *judge) qualify(a attempt, text string) string {
 func (r *Ring) condition(cfg ring.Config) string {
 	var unknown, flags []string
 	if !r.ReplicationFactorFrom.Known() && r.Kind.hasReplicas() {
-		unknown, flags = append(unknown, "replication factor"), append(flags, "--rf")
+		unknown = append(unknown, "replication factor")
+		flags = append(flags, "--rf")
 	}
 	if !r.ZoneAwareFrom.Known() {
-		unknown, flags = append(unknown, "zone awareness"), append(flags, "--zone-aware")
+		unknown = append(unknown, "zone awareness")
+		flags = append(flags, "--zone-aware")
 	}
 	switch {
 	case cfg.ReplicationFactor == r.ReplicationFactor && cfg.ZoneAwareness == r.ZoneAware:

@@ -38,7 +38,10 @@ func (s *Snapshot) rebuild(
 	c := s.contents
 	o := c.options
 	o.Draft = false
-	o.Previous, o.Probes, o.Failed, o.Values = previous, probes, failed, map[string]Value{}
+	o.Previous = previous
+	o.Probes = probes
+	o.Failed = failed
+	o.Values = map[string]Value{}
 	for i := range s.Rings {
 		r := &s.Rings[i]
 		o.Values[r.Key] = Value{Ring: c.rings[r.Key], Bytes: r.Bytes}
@@ -47,14 +50,18 @@ func (s *Snapshot) rebuild(
 		r := &s.PartitionRings[i]
 		o.Values[r.Key] = Value{Partitions: c.partitions[r.Key], Bytes: r.Bytes}
 	}
-	pairs, prints := slices.Clone(c.pairs), maps.Clone(c.prints)
+	pairs := slices.Clone(c.pairs)
+	prints := maps.Clone(c.prints)
 	for _, e := range external {
 		pairs = append(slices.DeleteFunc(pairs, func(p wire.Pair) bool { return p.Key == e.Key }), e)
 		delete(o.Values, e.Key)
 		delete(prints, e.Key)
 	}
 	out := Build(&gossip.View{From: s.Addr, At: s.At, Nodes: c.nodes, Pairs: pairs}, o)
-	out.From, out.Note, out.Verified, out.contents.prints = s.From, s.Note, s.Verified, prints
+	out.From = s.From
+	out.Note = s.Note
+	out.Verified = s.Verified
+	out.contents.prints = prints
 	return out
 }
 

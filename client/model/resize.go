@@ -66,7 +66,8 @@ func (s *Snapshot) simulateShards(r *Ring, w WhatIf, before, after *ring.Ring, s
 	}
 	if len(w.Tenants) == 1 && r.Kind.hasReplicas() {
 		t := w.Tenants[0]
-		was, is := before.ShuffleShard(t, old.Size(t)), after.ShuffleShard(t, resized.Size(t))
+		was := before.ShuffleShard(t, old.Size(t))
+		is := after.ShuffleShard(t, resized.Size(t))
 		sim.Loads = loads(was, is)
 		if old.Size(t) != resized.Size(t) {
 			sim.Moved = ring.MovedKeys(was, is).Replicas * 100

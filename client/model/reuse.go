@@ -34,7 +34,8 @@ func (u reuse) decode(p wire.Pair, print Fingerprint, v *Value) (err error) {
 	var partitions *partition.Desc
 	if u.previous != nil && u.previous.contents != nil {
 		c := u.previous.contents
-		rings, partitions = c.rings[p.Key], c.partitions[p.Key]
+		rings = c.rings[p.Key]
+		partitions = c.partitions[p.Key]
 		if before, ok := c.prints[p.Key]; ok && before == print {
 			switch {
 			case p.Codec == ring.Codec && rings != nil:
@@ -77,7 +78,8 @@ func (u reuse) reported(c *contents, key, known string) reported {
 	if u.previous == nil || u.previous.contents == nil {
 		return c.reportedSettings(key, known)
 	}
-	old, o := u.previous.contents, &c.options
+	old := u.previous.contents
+	o := &c.options
 	sameInputs := old.options.Probes == o.Probes && old.options.Product == o.Product &&
 		old.options.ExtendWrites == o.ExtendWrites
 	sameEntries := old.rings[key] != nil && c.rings[key] != nil && ring.EqualExceptHeartbeats(old.rings[key], c.rings[key])
@@ -119,9 +121,16 @@ func (r *Ring) copyPlacement(old *Ring) {
 		r.Instances[i].Ownership = old.Instances[i].Ownership
 		r.Instances[i].EffectiveOwnership = old.Instances[i].EffectiveOwnership
 	}
-	r.Hash, r.Zones, r.Spread, r.EffectiveSpread = old.Hash, old.Zones, old.Spread, old.EffectiveSpread
-	r.Write, r.Read, r.DuplicateTokens, r.Elected = old.Write, old.Read, old.DuplicateTokens, old.Elected
-	r.failures, r.Copies = old.failures, old.Copies
+	r.Hash = old.Hash
+	r.Zones = old.Zones
+	r.Spread = old.Spread
+	r.EffectiveSpread = old.EffectiveSpread
+	r.Write = old.Write
+	r.Read = old.Read
+	r.DuplicateTokens = old.DuplicateTokens
+	r.Elected = old.Elected
+	r.failures = old.failures
+	r.Copies = old.Copies
 }
 
 // sameRings reports whether every instance ring, and its health, is unchanged.
@@ -149,9 +158,11 @@ func (u reuse) partitions(s *Snapshot, r *PartitionRing) bool {
 	if !ok || old.Deleted != r.Deleted || old.Product != r.Product || old.Unused != r.Unused {
 		return false
 	}
-	name, size := r.Name, r.Bytes
+	name := r.Name
+	size := r.Bytes
 	*r = *old
-	r.Name, r.Bytes = name, size
+	r.Name = name
+	r.Bytes = size
 	r.Partitions = slices.Clone(old.Partitions)
 	for i := range r.Partitions {
 		if p := &r.Partitions[i]; !p.Since.IsZero() {

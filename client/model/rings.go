@@ -13,7 +13,8 @@ import (
 
 // fillRings fills and judges the instance rings and the partition rings.
 func (s *Snapshot) fillRings(keys []string, nodes *nodeIndex, reuse reuse) {
-	c, probes := s.contents, s.Probes()
+	c := s.contents
+	probes := s.Probes()
 	known := cmp.Or(probes.Product(), c.options.Product)
 	likely := cmp.Or(c.options.Product, known)
 	if likely == "" && len(s.Products) == 1 {
@@ -27,7 +28,8 @@ func (s *Snapshot) fillRings(keys []string, nodes *nodeIndex, reuse reuse) {
 	for i := range s.Rings {
 		r := &s.Rings[i]
 		r.Name, r.Product = short[r.Key], ringkeys.Product(r.Key, likely)
-		r.described, r.knownProduct = specOf(r.Product, r.Key), known
+		r.described = specOf(r.Product, r.Key)
+		r.knownProduct = known
 		r.Store, r.Unused = probes.Stores[r.Key], unused(r.Key, r.Product)
 		s.fillRing(r, c.rings[r.Key], c.settings(r.Key, r.Name, r.Product, known, reuse), nodes, reuse)
 	}
@@ -49,7 +51,8 @@ func (s *Snapshot) fillRings(keys []string, nodes *nodeIndex, reuse reuse) {
 
 func (s *Snapshot) fillRing(r *Ring, d *ring.Desc, p ringSettings, nodes *nodeIndex, reuse reuse) {
 	now := s.At
-	r.HeartbeatTimeout, r.HeartbeatTimeoutFrom = Duration(p.HeartbeatTimeout), p.timeoutFrom
+	r.HeartbeatTimeout = Duration(p.HeartbeatTimeout)
+	r.HeartbeatTimeoutFrom = p.timeoutFrom
 	r.States = map[string]int{}
 	old := reuse.ring(s, r, p)
 	ids := idsOf(d, old)
@@ -99,7 +102,8 @@ func (s *Snapshot) fillRing(r *Ring, d *ring.Desc, p ringSettings, nodes *nodeIn
 	if !r.draft {
 		cfg.HeartbeatTimeout = 0 // the health of the instances decides
 		built := keyspace.NewRing(d, cfg)
-		share, writable := make(map[string]float64, len(r.Instances)), built.Writable()
+		share := make(map[string]float64, len(r.Instances))
+		writable := built.Writable()
 		for _, o := range writable.Ownership() {
 			share[o.ID] = keyspace.Rounded(o.Percent)
 		}
@@ -109,7 +113,8 @@ func (s *Snapshot) fillRing(r *Ring, d *ring.Desc, p ringSettings, nodes *nodeIn
 		r.Copies = r.copiesOf(writable)
 	}
 	if old != nil {
-		r.Hash, r.DuplicateTokens = old.Hash, old.DuplicateTokens
+		r.Hash = old.Hash
+		r.DuplicateTokens = old.DuplicateTokens
 	} else {
 		r.Hash = d.TopologyHash().String()
 		for _, dup := range d.DuplicateTokens() {
@@ -127,7 +132,8 @@ func (r *Ring) instanceOf(id string, i *ring.Instance, j assessment, now time.Ti
 		ReadOnlySince: UnixTime(i.ReadOnlyUpdatedTimestamp),
 		Versions:      i.Versions,
 	}
-	out.refuses, out.mayHang = j.refuses, !j.serves && !j.ended
+	out.refuses = j.refuses
+	out.mayHang = !j.serves && !j.ended
 	out.CountsForWrite = j.serves && !j.refuses && ring.Write.Accepts(i.State)
 	out.CountsForRead = j.serves && ring.Read.Accepts(i.State) && r.readsIn(out.State)
 	if !out.Heartbeat.IsZero() {
@@ -154,10 +160,13 @@ func (r *Ring) fillSettings(p ringSettings) {
 		zones[i.Zone] = true
 		everywhere = everywhere && i.Zone != ""
 	}
-	r.ReplicationFactor, r.ReplicationFactorFrom = p.ReplicationFactor, p.replicasFrom
-	r.Assumed, r.ZoneAwareFrom = !p.replicasFrom.Known(), p.zonesFrom
+	r.ReplicationFactor = p.ReplicationFactor
+	r.ReplicationFactorFrom = p.replicasFrom
+	r.Assumed = !p.replicasFrom.Known()
+	r.ZoneAwareFrom = p.zonesFrom
 	if p.reported.singleCopyAlone && p.replicasFrom == SourceCluster && len(r.Instances) == 1 {
-		r.ReplicationFactor, r.reported.factors = 1, nil
+		r.ReplicationFactor = 1
+		r.reported.factors = nil
 	}
 	if r.ReplicationFactor == 0 {
 		r.ReplicationFactor = defaultReplicationFactor
@@ -175,6 +184,7 @@ func (r *Ring) fillSettings(p ringSettings) {
 	}
 	// All processes of tempod follow these marks.
 	if ignored := publishes(ring.ZonesIgnored); ignored || publishes(ring.ZonesUsed) {
-		r.ZoneAware, r.ZoneAwareFrom = !ignored, SourceCluster
+		r.ZoneAware = !ignored
+		r.ZoneAwareFrom = SourceCluster
 	}
 }

@@ -91,7 +91,8 @@ func (c *scenario) quorum(op ring.Operation) *Quorum {
 	if q, known := c.quorums[op]; known || c.placed == nil {
 		return q
 	}
-	kind, failed := c.ring.Kind, slices.Collect(maps.Keys(c.down))
+	kind := c.ring.Kind
+	failed := slices.Collect(maps.Keys(c.down))
 	if op == ring.Write {
 		failed = slices.AppendSeq(failed, maps.Keys(c.refusing))
 	} else {
@@ -254,7 +255,8 @@ func (c *scenario) missingCopies(absent []absence) []failure {
 	if len(absent) == 0 || c.placed == nil {
 		return nil
 	}
-	cfg, domains := c.placed.Config(), set{}
+	cfg := c.placed.Config()
+	domains := set{}
 	count := func(id, zone string) {
 		if cfg.ZoneAwareness && zone != "" {
 			id = "zone " + zone

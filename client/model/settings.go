@@ -29,13 +29,16 @@ type ServerConfig map[string]any
 func (c ServerConfig) profile(key string) (p Profile, ok bool) {
 	block := c.Ring(key)
 	if d := block.Duration("heartbeat_timeout"); d > 0 {
-		p.HeartbeatTimeout, ok = d, true
+		p.HeartbeatTimeout = d
+		ok = true
 	}
 	if n, isInt := block["replication_factor"].(int); isInt && n > 0 {
-		p.ReplicationFactor, ok = n, true
+		p.ReplicationFactor = n
+		ok = true
 	}
 	if aware, isBool := block["zone_awareness_enabled"].(bool); isBool {
-		p.ZoneAware, ok = &aware, true
+		p.ZoneAware = &aware
+		ok = true
 	}
 	return p, ok
 }
@@ -96,7 +99,8 @@ func (c *contents) settings(key, name, product, known string, reuse reuse) ringS
 	o := &c.options
 	s := ringSettings{Profile: ProfileOf(product, key), timeoutFrom: SourceDefault, replicasFrom: SourceDefault, zonesFrom: SourceAssumed}
 	if product == "" {
-		s.timeoutFrom, s.replicasFrom = SourceAssumed, SourceAssumed
+		s.timeoutFrom = SourceAssumed
+		s.replicasFrom = SourceAssumed
 	}
 	take := func(over Profile, from Source) {
 		s.override(over)
@@ -119,7 +123,8 @@ func (c *contents) settings(key, name, product, known string, reuse reuse) ringS
 	if spec := specOf(product, key); c.shown(key, spec.ListsOnly) {
 		s.Kind = KindStateless
 	} else if spec.IgnoresZones {
-		s.ZoneAware, s.reported.zoneAware = new(false), nil
+		s.ZoneAware = new(false)
+		s.reported.zoneAware = nil
 	}
 	if s.Kind.hasReplicas() {
 		take(Profile{ReplicationFactor: o.ReplicationFactor}, SourceGiven)

@@ -16,14 +16,16 @@ import (
 //
 // A shard that is too small for any write is left out: no stop makes it worse, and it would forbid all of them.
 func (c *scenario) withShards(whole *Quorum, failed []string) *Quorum {
-	sizes, cfg := c.ring.reported.shards, c.placed.Config()
+	sizes := c.ring.reported.shards
+	cfg := c.placed.Config()
 	worst := whole
 	judge := func(tenant string, shard *ring.Ring) {
 		if len(shard.Instances()) < shard.Need(cfg.ReplicationFactor) {
 			return
 		}
 		if q := QuorumOf(KindQuorum, shard.Down(failed...), ring.Write, c.view.At); q != nil && q.Margin < worst.Margin {
-			worst, q.Tenant = q, tenant
+			worst = q
+			q.Tenant = tenant
 		}
 	}
 	small := func(size int) bool { return size > 0 && size < cfg.ReplicationFactor }

@@ -31,8 +31,11 @@ func situationOf(j *judge) situation {
 	for n := range s.instances {
 		i := &s.instances[n]
 		s.looksHealthy = append(s.looksHealthy, r.looksHealthy(i))
-		i.Heartbeat, i.HeartbeatAge, i.Evidence = time.Time{}, 0, "" // the evidence names the age
-		i.TokenValues, i.Versions = nil, nil                         // the hash has them
+		i.Heartbeat = time.Time{}
+		i.HeartbeatAge = 0
+		i.Evidence = "" // the evidence names the age
+		i.TokenValues = nil
+		i.Versions = nil // the hash has them
 	}
 	for _, a := range j.absent {
 		s.absent = append(s.absent, a.id)

@@ -22,7 +22,8 @@ type Mounts struct {
 // keeps reports whether a folder outlives the pod. One that is relative or unknown does if any volume does.
 func (m *Mounts) keeps(folder string) bool {
 	folder = path.Clean(folder)
-	innermost, anyLasts := "", false
+	innermost := ""
+	anyLasts := false
 	for mount, lasts := range m.Lasting {
 		anyLasts = anyLasts || lasts
 		if strings.HasPrefix(folder+"/", strings.TrimSuffix(mount, "/")+"/") && len(mount) > len(innermost) {

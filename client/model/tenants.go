@@ -26,7 +26,8 @@ func (p *Probes) shardSizes() (usual int, byTenant map[string]int, known bool) {
 			for id, size := range process.Report.Ingesters.ShardSizes {
 				byTenant[Printable(id)] = size
 			}
-			usual, known = process.Report.Ingesters.ShardSize, known || decides
+			usual = process.Report.Ingesters.ShardSize
+			known = known || decides
 		}
 	}
 	return usual, byTenant, known
@@ -100,12 +101,14 @@ type TenantImpact struct {
 
 // tenantImpacts judges the tenants of a request or, without any, those with a shard that the cluster names.
 func (s *Snapshot) tenantImpacts(r *Ring, w WhatIf, lost []string, after *ring.Ring) ([]TenantImpact, error) {
-	shards, before := s.Shards(r), s.ServingRing(r)
+	shards := s.Shards(r)
+	before := s.ServingRing(r)
 	if s.lacksShards(r) && (len(w.Tenants) > 0 || w.ShardSize != nil) {
 		return nil, Fail(CodeUsage, "ring "+r.Name, "", "tenants have no shards in it")
 	}
 	shards = w.Resize(shards)
-	usual, sizes := shards.Default, shards.ByTenant
+	usual := shards.Default
+	sizes := shards.ByTenant
 	if len(w.Tenants) > 0 {
 		sizes = map[string]int{}
 	} else if usual == 0 && len(sizes) > 0 {

@@ -84,7 +84,8 @@ func (r *Ring) mayStayInactive(ids []string) []string {
 // transitions yields the variants of an attempt in which instances change their state, and reports whether to go on.
 // stopped are the instances that the attempt stops.
 func (j *judge) transitions(a attempt, stopped []string, yield func(attempt) bool) bool {
-	r, base := j.ring, a.after
+	r := j.ring
+	base := a.after
 	if !r.Kind.hasReplicas() {
 		return true
 	}
@@ -93,7 +94,8 @@ func (j *judge) transitions(a attempt, stopped []string, yield func(attempt) boo
 		variant.after = base.changed(func(c *scenario) { c.placed = placed })
 		variant.after.quorums = map[ring.Operation]*Quorum{ring.Read: base.quorum(ring.Read)} // states only move writes
 		if a.doubt != IfNotReady && a.doubt != IfTimedOut {
-			variant.doubt, variant.suspects = doubt, ids
+			variant.doubt = doubt
+			variant.suspects = ids
 		}
 		return yield(variant)
 	}
@@ -157,7 +159,8 @@ func (s *Snapshot) extensionFact(r *Ring) []Fact {
 	}
 	switch f.Value = alternatives(values); {
 	case r.extensionUnknown():
-		f.Value, f.Source = "any", SourceUnknown
+		f.Value = "any"
+		f.Source = SourceUnknown
 	case s.contents.options.ExtendWrites != nil:
 		f.Source = SourceGiven
 	case len(r.reported.writers) == 0:

@@ -92,19 +92,22 @@ func (s *Snapshot) Simulate(w WhatIf) (*Simulation, error) {
 	}
 	h := Hypothesis{Stop: lose, Remove: w.Remove, Add: w.Add, ReplicationFactor: w.ReplicationFactor, Tokens: w.Tokens,
 		Leases: s.Probes().Leases}
-	j, before := s.Judge(r, h), s.ServingRing(r)
+	j := s.Judge(r, h)
+	before := s.ServingRing(r)
 	after := s.rearranged(r, before.Down(lose...), &h)
 	sim := &Simulation{Ring: r.Name, Key: r.Key, Before: s.outcome(before), After: s.outcome(after),
 		OK: j.OK(), Reasons: j.Reasons, Limits: j.Limits}
 	sim.Before.Write, sim.Before.Read, sim.After.Write, sim.After.Read = r.Write, r.Read, j.Write, j.Read
-	heldBefore, heldAfter := holdingsOf(r.placing(before)), holdingsOf(r.placing(after))
+	heldBefore := holdingsOf(r.placing(before))
+	heldAfter := holdingsOf(r.placing(after))
 	sim.Before.EffectiveSpread, sim.After.EffectiveSpread = heldBefore.spread, heldAfter.spread
 	if before.TokenCount() > 0 && (len(w.Remove) > 0 || w.Add > 0 || w.ReplicationFactor > 0 || w.Tokens > 0) {
 		sim.Moved = ring.MovedKeys(before.Writable(), after.Writable()).Replicas * 100
 		sim.Loads = loads(before, after)
 		for n := range sim.Loads {
 			l := &sim.Loads[n]
-			l.EffectiveBefore, l.EffectiveAfter = heldBefore.byID[l.ID], heldAfter.byID[l.ID]
+			l.EffectiveBefore = heldBefore.byID[l.ID]
+			l.EffectiveAfter = heldAfter.byID[l.ID]
 		}
 	}
 	s.simulateShards(r, w, before, after, sim)
