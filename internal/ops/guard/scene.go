@@ -251,7 +251,7 @@ func (s *scene) leasesOf(pod kube.PodState) (own []model.Lease) {
 	return own
 }
 
-// intent is what the guard means to do about a pod.
+// intent describes the action that the guard plans for a pod.
 type intent struct {
 	want  stop.Want
 	plans bool // it may start handovers for the pod

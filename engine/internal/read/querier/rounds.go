@@ -16,7 +16,7 @@ import (
 // A job queries the replicas in rounds. Nearly always one round is enough. This file decides when another one follows.
 // The results of a round are used only if it is the last one, so a repetition never counts a span twice.
 
-// nextStep is what a job does after a round.
+// nextStep names the action of a job after a round.
 type nextStep int
 
 const (

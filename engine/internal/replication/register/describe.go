@@ -38,7 +38,7 @@ func (e extent) union(o extent) extent {
 // disk has spans outside the bucket, these writes also tell other installations that its process runs.
 const countPeriod = time.Minute
 
-// contents says what a disk has, as far as queries must know.
+// contents classifies the spans on a disk, as far as queries must know them.
 type contents int
 
 const (
@@ -46,8 +46,8 @@ const (
 	nothing contents = iota
 	// pushes are spans that distributors have sent, and that queries cannot find in the bucket yet.
 	pushes
-	// futurePushes are what an idle ingester may acknowledge at any moment. Its record is open before the first push, so
-	// that no disk can take spans and vanish unnoticed.
+	// futurePushes marks an idle ingester, which may acknowledge a push at any moment. Its record is open before the
+	// first push, so that no disk can take spans and vanish unnoticed.
 	futurePushes
 	// kafkaCopies are the spans that a live-store has read from Kafka, which has them too.
 	kafkaCopies

@@ -61,7 +61,7 @@ func (o *Own) Admit(ctx context.Context, s ringapi.Spread) error {
 	}
 }
 
-// audience says who has heard of a record.
+// audience describes the members that have heard of a record.
 type audience struct {
 	mostWitnesses bool // more than half of all witnesses of its ring
 	mostHealthy   bool // more than half of those that the ring shows as healthy

@@ -51,7 +51,7 @@ func (r *Register) isCopied(rec *record) bool {
 	return rec.Bucket != "" && rec.Bucket != r.cfg.BucketName
 }
 
-// standing says what is known about the process of another installation whose disk has spans outside the bucket.
+// standing classifies the process of another installation whose disk has spans outside the bucket.
 type standing int
 
 const (
