@@ -201,7 +201,8 @@ func (d *instanceDrain) blockers(r *planViews, v *model.Snapshot) []Check {
 		return block("product", v.Obstacle(&d.h))
 	case d.h.Stage == "" && !d.h.Flush && !d.h.BecomesReadOnly(): // no handover was planned
 		title := product.Named(d.h.Product).Title
-		return block("product", "ringctl has no drain procedure for "+title+"; check ringctl can-stop, and stop it gracefully")
+		return block("product",
+			"ringctl has no drain procedure for "+title+"; check ringctl can-stop, and stop it gracefully")
 	case d.undo && entry.Excluded():
 		return block("excluded", "its zone is in its excluded_zones; restart it without that setting")
 	}

@@ -35,8 +35,8 @@ const (
 		"|---|---|---|---|---|\n"
 )
 
-// measureMerges lets three ingesters store one hour of a tenant, and then prints how long a worker with one and with two cores takes
-// to merge a copy of these blocks. It fails unless a count of the merged blocks is exact.
+// measureMerges lets three ingesters store one hour of a tenant, and then prints how long a worker with one and with
+// two cores takes to merge a copy of these blocks. It fails unless a count of the merged blocks is exact.
 func measureMerges(ctx context.Context, c config, out io.Writer) error {
 	if c.spans < 1 || c.block < 1 {
 		return errors.New("-spans and -block must be above 0")

@@ -15,9 +15,9 @@ import (
 //
 // So a node adds a probe to its storage, and requests an exchange of state under that mark alone. The other node then
 // reads its storage, as for any unknown mark, and responds only if it finds the probe there. An address that no
-// operator has named is joined only with that proof. A seed is joined without it if the storage fails, because a cluster
-// must be able to start then. That ends once a seed has turned out to use a copy: staging with the join_members of
-// production tries again and again, and must not get in while production restarts or cannot read its bucket.
+// operator has named is joined only with that proof. A seed is joined without it if the storage fails, because a
+// cluster must be able to start then. That ends once a seed has turned out to use a copy: staging with the join_members
+// of production tries again and again, and must not get in while production restarts or cannot read its bucket.
 
 // storageVerdict holds the result of comparing the storage of another node with the storage of this node.
 type storageVerdict int

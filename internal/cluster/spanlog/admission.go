@@ -218,11 +218,13 @@ func (c *Client) readOwnership(ctx context.Context, a *admission) (*ownership, e
 		c.log.Debug("cannot read from the bucket whose topic this is", "err", o.bucketErr)
 	}
 	if o.began == nil || (o.began.IsShared && !o.isClaimed) {
-		if o.earlier, err = c.awaitCommits(ctx, BuilderGroup); err != nil && !IsDenied(err) {
+		o.earlier, err = c.awaitCommits(ctx, BuilderGroup)
+		if err != nil && !IsDenied(err) {
 			return nil, err
 		}
 	}
-	if o.isUpgraded, o.stranger, err = c.judgeEarlier(ctx, o.earlier, o.bucketErr == nil); err != nil {
+	o.isUpgraded, o.stranger, err = c.judgeEarlier(ctx, o.earlier, o.bucketErr == nil)
+	if err != nil {
 		return nil, err
 	}
 	hasOwnLabel := o.isClaimed && o.claim.Label == c.in.Label

@@ -197,8 +197,8 @@ func (g *Guard) evict(ctx context.Context, u *unit, why string) bool {
 	return true
 }
 
-// isUnforeseen reports whether a ring refuses a stop although no other stop is going on. The forecast knows the refusals
-// that the guard's other stops cause, and no others.
+// isUnforeseen reports whether a ring refuses a stop although no other stop is going on. The forecast knows the
+// refusals that the guard's other stops cause, and no others.
 func (g *Guard) isUnforeseen(s *scene, d Decision) bool {
 	isOnlyStop := len(s.views[0].Probes().Leases) == 0 && s.grants == g.grants.Load()
 	return d.Cause == Unsafe && d.ring != "" && isOnlyStop

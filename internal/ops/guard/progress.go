@@ -60,7 +60,8 @@ type forecaster struct {
 func (s *scene) plan(stuck *sync.Map) *Plan {
 	p := &Plan{At: s.at, Turns: []stop.Turn{}}
 	f := &forecaster{scene: s, result: p, all: s.units(), judged: map[string]bool{}, foreign: map[string]bool{}}
-	f.isQuiet = !slices.ContainsFunc(f.all, func(u *unit) bool { return u.Leased || u.Broken || u.Process != stop.Serving })
+	isBusy := func(u *unit) bool { return u.Leased || u.Broken || u.Process != stop.Serving }
+	f.isQuiet = !slices.ContainsFunc(f.all, isBusy)
 	for _, u := range f.all {
 		if !f.count(u) {
 			continue

@@ -119,7 +119,8 @@ func TestSecretAuthenticatesNodes(t *testing.T) {
 
 func TestAReplacedSecretWorksUntilAllNodesHaveTheNewOne(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		const oldSecret, newSecret = "the secret that was there first", "the secret that replaces it"
+		const oldSecret = "the secret that was there first"
+		const newSecret = "the secret that replaces it"
 		write := func(path, secret string) {
 			if err := os.WriteFile(path, []byte(secret), 0o600); err != nil {
 				t.Fatal(err)

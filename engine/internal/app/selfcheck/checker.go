@@ -100,7 +100,8 @@ func (c *Checker) Run(ctx context.Context) error {
 func (c *Checker) check(ctx context.Context) bool {
 	c.mu.Lock()
 	done := c.next
-	c.began, c.next = time.Now(), make(chan struct{})
+	c.began = time.Now()
+	c.next = make(chan struct{})
 	c.mu.Unlock()
 	defer close(done)
 
@@ -118,12 +119,16 @@ func (c *Checker) check(ctx context.Context) bool {
 func (c *Checker) record(r Result) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.began, c.isClean = time.Time{}, r.Err == nil && !r.Degraded
+	c.began = time.Time{}
+	c.isClean = r.Err == nil && !r.Degraded
 	if r.Err == nil {
 		if c.isLogged {
 			c.cfg.Log.Info("this process can serve again", "requests", c.cfg.Requests)
 		}
-		c.failures, c.isLogged, c.report.State, c.report.Error = 0, false, ringapi.CheckPasses, ""
+		c.failures = 0
+		c.isLogged = false
+		c.report.State = ringapi.CheckPasses
+		c.report.Error = ""
 		return c.isClean
 	}
 	c.failures++
@@ -158,7 +163,8 @@ func (c *Checker) askOthers(ctx context.Context) {
 		case <-tick.C:
 		}
 		c.mu.Lock()
-		since, isDue := c.failing, c.report.Fails() && !c.isShared && time.Since(c.failing) > Period+Patience
+		since := c.failing
+		isDue := c.report.Fails() && !c.isShared && time.Since(c.failing) > Period+Patience
 		c.mu.Unlock()
 		if !isDue {
 			continue
@@ -186,7 +192,9 @@ func (c *Checker) Last() ringapi.Check {
 // a repair or the start of a cluster then does not see a failure that is over.
 func (c *Checker) Refresh() {
 	c.mu.Lock()
-	next, isPointless := c.next, c.isClean || (!c.began.IsZero() && time.Since(c.began) > grace)
+	next := c.next
+	isSlow := !c.began.IsZero() && time.Since(c.began) > grace
+	isPointless := c.isClean || isSlow
 	c.mu.Unlock()
 	if isPointless {
 		return

@@ -40,8 +40,8 @@ type ownPod struct {
 	HTTP      *http.Client
 }
 
-// openPod returns the pod of this process. It is nil outside Kubernetes and in pods without credentials. An error means that the
-// credentials do not permit to read the StatefulSet.
+// openPod returns the pod of this process. It is nil outside Kubernetes and in pods without credentials. An error means
+// that the credentials do not permit to read the StatefulSet.
 func openPod(ctx context.Context, name string) (*ownPod, error) {
 	host := os.Getenv("KUBERNETES_SERVICE_HOST")
 	if _, err := os.Stat(filepath.Join(kubeapi.ServiceAccount, "namespace")); host == "" || err != nil {

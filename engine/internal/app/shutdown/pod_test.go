@@ -24,7 +24,10 @@ func TestReason(t *testing.T) {
 		{"scaled to nothing", "t-ingester-0", 200, `{"spec":{"replicas":0}}`, uninstall},
 		{"numbers from 5", "t-ingester-7", 200, `{"spec":{"replicas":3,"ordinals":{"start":5}}}`, restart},
 		{"beyond numbers from 5", "t-ingester-8", 200, `{"spec":{"replicas":3,"ordinals":{"start":5}}}`, scaleDown},
-		{"being deleted", "t-ingester-0", 200, `{"metadata":{"deletionTimestamp":"2026-01-01T00:00:00Z"},"spec":{"replicas":3}}`, uninstall},
+		{
+			"being deleted", "t-ingester-0", 200,
+			`{"metadata":{"deletionTimestamp":"2026-01-01T00:00:00Z"},"spec":{"replicas":3}}`, uninstall,
+		},
 		{"deleted", "t-ingester-0", 404, `{}`, uninstall},
 		{"deleted with its role", "t-ingester-0", 403, `{}`, uninstall},
 		{"API server fails", "t-ingester-9", 500, `{}`, restart},

@@ -47,8 +47,8 @@ func (p *Node) AcceptLoss(w http.ResponseWriter, req *http.Request) {
 	fmt.Fprintln(server.TextResponse(w), word, lost)
 }
 
-// AcceptLossCommand returns a command that gives up an absent disk when it is run on the machine of this process. Without
-// an admin token, only the admin listener allows that.
+// AcceptLossCommand returns a command that gives up an absent disk when it is run on the machine of this process.
+// Without an admin token, only the admin listener allows that.
 func AcceptLossCommand(cfg *config.Config, admin net.Listener, name string) string {
 	tokenFile := cfg.RingAdmin.TokenFile
 	if tokenFile == "" && admin != nil {

@@ -1,5 +1,5 @@
-// Package workers lets a backend worker cooperate with the others: it divides the jobs by the ring, and watches who else
-// works on the bucket.
+// Package workers lets a backend worker cooperate with the others: it divides the jobs by the ring, and watches who
+// else works on the bucket.
 package workers
 
 import (

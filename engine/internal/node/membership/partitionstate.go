@@ -188,8 +188,8 @@ func (s partitionState) cleanUp(d *partition.Desc, now time.Time) (partitionStat
 	return s, e, nil
 }
 
-// forgetUnusedAfter replaces ForgetOwnersAfter for unused partitions and for replaced owners. It covers the gossip delay
-// between the two rings.
+// forgetUnusedAfter replaces ForgetOwnersAfter for unused partitions and for replaced owners. It covers the gossip
+// delay between the two rings.
 const forgetUnusedAfter = 15 * time.Second
 
 // disposable reports whether a partition is unused and has no state that an operator has set.

@@ -53,7 +53,9 @@ func (f *Filter) Apply(ctx context.Context, all Pieces) (_ []byte, dropped int, 
 		if kept.Empty() {
 			return nil
 		}
-		return columnar.VisitSpans(b.Context, b.Segment(), kept.Append(nil), &walker{ctx: ctx, out: out, write: out.add})
+		writer := &walker{ctx: ctx, out: out, write: out.add}
+		//nolint:contextcheck // the scan's context derives from ctx
+		return columnar.VisitSpans(b.Context, b.Segment(), kept.Append(nil), writer)
 	})
 	if err != nil {
 		return nil, 0, err

@@ -170,6 +170,9 @@ func TestMetricsResponses(t *testing.T) {
 	count := "q=" + url.QueryEscape("{ } | count_over_time() by (resource.service.name)") + "&start=1699999990&end=1700000010"
 	const stats = `],"metrics":{"inspectedTraces":1,"inspectedBytes":"0","inspectedSpans":"1","totalBlocks":0,"completedJobs":1,"totalJobs":1,"totalBlockBytes":"0"}}`
 	const none = `{"series":[],"metrics":{"inspectedTraces":0,"inspectedBytes":"0","inspectedSpans":"0","totalBlocks":0,"completedJobs":1,"totalJobs":1,"totalBlockBytes":"0"}}`
+	const samples = `"samples":[{"timestampMs":"1699999990000","value":0},{"timestampMs":"1700000000000","value":0},` +
+		`{"timestampMs":"1700000010000","value":1}],"exemplars":[{"labels":[{"key":"trace:id","value":` +
+		`{"stringValue":"7"}}],"value":1,"timestampMs":"1700000000000"}]}`
 	withStep := func(response, nanoseconds string) string {
 		return strings.TrimSuffix(response, "}") + `,"step":"` + nanoseconds + `"}`
 	}
@@ -179,7 +182,7 @@ func TestMetricsResponses(t *testing.T) {
 		path, want string
 	}{
 		{evaluated, "/api/metrics/query?" + count, label + `"value":1}` + stats},
-		{evaluated, "/api/metrics/query_range?step=10&" + count, label + `"samples":[{"timestampMs":"1699999990000","value":0},{"timestampMs":"1700000000000","value":0},{"timestampMs":"1700000010000","value":1}],"exemplars":[{"labels":[{"key":"trace:id","value":{"stringValue":"7"}}],"value":1,"timestampMs":"1700000000000"}]}` + withStep(stats, "10000000000")},
+		{evaluated, "/api/metrics/query_range?step=10&" + count, withStep(label+samples+stats, "10000000000")},
 		{nothing, "/api/metrics/query?" + count, none},
 		{nothing, "/api/metrics/query_range?" + count, withStep(none, "50000000")},
 		{nothing, "/api/metrics/query?q=" + url.QueryEscape("{ } | rate()"), strings.Replace(none, "[]", `[{"labels":[{"key":"__name__","value":{"stringValue":"rate"}}]}]`, 1)},

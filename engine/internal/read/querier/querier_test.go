@@ -336,7 +336,8 @@ func TestTheLastPlanDecidesWhatIsReadHere(t *testing.T) {
 	for from, first := range kinds {
 		for to, last := range kinds {
 			synctest.Test(t, func(t *testing.T) {
-				first.Missing, first.IsChanging = []gap.Gap{{Text: "a replica is starting"}}, true
+				first.Missing = []gap.Gap{{Text: "a replica is starting"}}
+				first.IsChanging = true
 				plans := []Plan{first, last}
 				c := &cluster{sources: map[string]columnar.Source{"b1": spans(t, 5), counts.Addr: spans(t, 5)}}
 				c.plan = func(Excluded) (next Plan) {

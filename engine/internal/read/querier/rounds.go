@@ -125,7 +125,8 @@ func (r *round) assess(ctx context.Context, gaps []gap.Gap, excluded Excluded, w
 	}
 	a.hasOtherPlan = r.q.CountOnce() && r.updateExclusions(excluded, len(gaps) > 0)
 	awaitsRestart := mayWait && r.plan.IsChanging && len(gaps) > 0
-	awaitsCopies := waited < cmp.Or(cfg.MaxWait, copyWait) && onlyUnconfirmed(gaps) && mayAwaitCopies(ctx, excluded, waited)
+	hasTimeForCopies := waited < cmp.Or(cfg.MaxWait, copyWait)
+	awaitsCopies := hasTimeForCopies && onlyUnconfirmed(gaps) && mayAwaitCopies(ctx, excluded, waited)
 	a.gapsMayClose = awaitsRestart || awaitsCopies
 	return a
 }

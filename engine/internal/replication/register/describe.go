@@ -34,8 +34,8 @@ func (e extent) union(o extent) extent {
 	return e
 }
 
-// countPeriod bounds the age of the count in the bucket, which is all that is left if every volume is restored. While the
-// disk has spans outside the bucket, these writes also tell other installations that its process runs.
+// countPeriod bounds the age of the count in the bucket, which is all that is left if every volume is restored. While
+// the disk has spans outside the bucket, these writes also tell other installations that its process runs.
 const countPeriod = time.Minute
 
 // contents classifies the spans on a disk, as far as queries must know them.
@@ -148,8 +148,8 @@ func (o *Own) spreadWhileIdle(last *ringapi.Holder) ringapi.Spread {
 	return claimed.Strongest(o.spread)
 }
 
-// extentWhileIdle returns the times in the record of a disk without pushed spans. They stay as they are, so that an idle
-// replica writes nothing.
+// extentWhileIdle returns the times in the record of a disk without pushed spans. They stay as they are, so that an
+// idle replica writes nothing.
 func extentWhileIdle(fromKafka extent, last *ringapi.Holder) extent {
 	if !fromKafka.isEmpty() {
 		return fromKafka
@@ -252,7 +252,8 @@ func (o *Own) change(h ringapi.Holder) {
 	h.Version = max(time.Now().UnixMilli(), known.Version+1)
 	o.record = h
 	o.isWitness = o.isWitness || (h.State == ringapi.HolderEmpty && !o.isApart)
-	r.learn(&entry{Holder: h, Addr: o.cfg.Addr, Count: o.id.count, installation: r.installation, Idle: isIdle}).isDue = true
+	own := r.learn(&entry{Holder: h, Addr: o.cfg.Addr, Count: o.id.count, installation: r.installation, Idle: isIdle})
+	own.isDue = true
 	marks := ringapi.HolderMarks(&h)
 	o.cfg.Replica.NoteDisk(marks[ring.MarkDisk])
 	o.cfg.Publish(marks)

@@ -38,7 +38,8 @@ func (q inquiry) isDue() bool {
 	return q.isMember && hasReason
 }
 
-// useEvidence closes the records of absent disks and raises the copies in the own record, if there is evidence for that.
+// useEvidence closes the records of absent disks and raises the copies in the own record, if there is evidence for
+// that.
 func (o *Own) useEvidence(ctx context.Context) {
 	if o.cfg.Replica.Redundancy().Spread != o.spread { // the ring has changed since the last update
 		return
@@ -75,7 +76,8 @@ func (o *Own) prepareInquiry() (q inquiry) {
 	hasNewDisk := q.readies || r.newDiskAt.After(since.Add(-o.cfg.LongestExport))
 	q.isReplaced = len(absent) > 0 && hasNewDisk
 
-	rank := slices.IndexFunc(v.members(&o.cfg.Holder), func(i *ring.Instance) bool { return i.ID == o.cfg.Holder.Instance })
+	isOwn := func(i *ring.Instance) bool { return i.ID == o.cfg.Holder.Instance }
+	rank := slices.IndexFunc(v.members(&o.cfg.Holder), isOwn)
 	q.isMember = rank >= 0
 	hasTurn := q.readies || time.Since(since) >= time.Duration(rank)*closerDelay
 	q.closes = q.hasClosable && hasTurn

@@ -16,8 +16,8 @@ import (
 // make this one join, take over, delete or refuse spans. They concern only the results about the times of its spans,
 // until these spans are in the bucket, have expired, or are given up.
 //
-// Such a result is marked as partial. But Grafana shows no mark, and a newcomer lacks nearly all recent spans. So a query
-// fails while a senior process has the spans. That ends by itself when the process uploads them or ends.
+// Such a result is marked as partial. But Grafana shows no mark, and a newcomer lacks nearly all recent spans. So a
+// query fails while a senior process has the spans. That ends by itself when the process uploads them or ends.
 
 // freshFor is the time for which queries rely on one read of the bucket. A disk that others may not know waits for so
 // long between writing its record and acknowledging a span.
@@ -77,8 +77,8 @@ func absencesOf(records []*record) (disks []ringapi.Absence) {
 	return disks
 }
 
-// uploadWait is the time for which a query of a new process waits for the upload of a senior one. A Deployment stops the
-// old process as soon as the new one is ready, so an update then fails no query.
+// uploadWait is the time for which a query of a new process waits for the upload of a senior one. A Deployment stops
+// the old process as soon as the new one is ready, so an update then fails no query.
 const uploadWait = 4 * time.Second
 
 // Elsewhere returns what a result about a range of time lacks because other installations have it. maxListAge is set if
@@ -123,8 +123,9 @@ func gapFor(h ringapi.Holder, s standing) gap.Gap {
 		return gap.New(gap.Elsewhere, "%s; %s", missing, ifRunning)
 	case ofOriginal:
 		return gap.New(gap.Elsewhere, "%s to this bucket, which is a copy of its bucket", missing)
+	default:
+		return gap.New(gap.Elsewhere, "%s; that process has ended; see: ringctl doctor", missing)
 	}
-	return gap.New(gap.Elsewhere, "%s; that process has ended; see: ringctl doctor", missing)
 }
 
 // ageOfForeignUploads returns the age of the last upload of another installation that a list of blocks may lack, or 0.

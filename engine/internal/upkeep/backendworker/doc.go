@@ -10,9 +10,9 @@
 //   - marksWorker rewrites the blocks that have deleted traces, and adds late spans to pins.
 //   - indexWorker writes the trace indexes, and summaryWorker the summaries of hours.
 //
-// An [Owner] decides which jobs this worker runs, based on the ring of workers. One worker owns all merges of a tenant's
-// window and level, so workers with different lists of blocks do not spoil each other's work. Two workers may briefly
-// own the same job: catalog.Visible hides the duplicate output.
+// An [Owner] decides which jobs this worker runs, based on the ring of workers. One worker owns all merges of a
+// tenant's window and level, so workers with different lists of blocks do not spoil each other's work. Two workers may
+// briefly own the same job: catalog.Visible hides the duplicate output.
 //
 // All state is in the bucket. A worker may be killed at any moment and restarted here or elsewhere.
 package backendworker

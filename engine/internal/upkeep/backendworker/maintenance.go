@@ -55,7 +55,9 @@ type maintenanceWorker struct {
 	evictions  chan struct{}
 }
 
-func newMaintenanceWorker(p *workplace, merges *mergeWorker, pins *marksWorker, indexes *indexWorker) *maintenanceWorker {
+func newMaintenanceWorker(
+	p *workplace, merges *mergeWorker, pins *marksWorker, indexes *indexWorker,
+) *maintenanceWorker {
 	return &maintenanceWorker{
 		workplace: p, id: uuid.NewString(), merges: merges, pins: pins, indexes: indexes,
 		owned: map[string]*ownedTenant{}, space: spaceState{spared: map[block.ID]time.Time{}},

@@ -127,7 +127,9 @@ func (w *marksWorker) expireRefusals(ctx context.Context, tenantID string, marks
 }
 
 // examineAll examines every block, also those that are replaced or expired but still stored. It updates w.dirty.
-func (w *marksWorker) examineAll(ctx context.Context, tenantID string, h *catalog.TenantBlocks, marks *tracemarks.Marks) (tracemarks.Progress, error) {
+func (w *marksWorker) examineAll(
+	ctx context.Context, tenantID string, h *catalog.TenantBlocks, marks *tracemarks.Marks,
+) (tracemarks.Progress, error) {
 	var p tracemarks.Progress
 	for _, d := range marks.Deletions {
 		p.Deletions = append(p.Deletions, d.ID)
@@ -175,7 +177,9 @@ func (w *marksWorker) examineAll(ctx context.Context, tenantID string, h *catalo
 }
 
 // examine adds the spans of a block to their pins, and reports whether it has a deleted trace.
-func (w *marksWorker) examine(ctx context.Context, b catalog.StoredBlock, marks *tracemarks.Marks) (dirty bool, err error) {
+func (w *marksWorker) examine(
+	ctx context.Context, b catalog.StoredBlock, marks *tracemarks.Marks,
+) (dirty bool, err error) {
 	defer panics.Recover(&err)
 	deleted := marks.DeletedIn(b.Meta.ID)
 	var pinned []trace.ID
@@ -227,7 +231,9 @@ func tracesIn(ctx context.Context, source columnar.Source, ids []trace.ID) (foun
 
 // rewriteAll replaces the visible blocks with deleted traces, unless they are about to be removed or belong to a Tempo that
 // may still run.
-func (w *marksWorker) rewriteAll(ctx context.Context, tenantID string, marks *tracemarks.Marks, rules compactor.Config) error {
+func (w *marksWorker) rewriteAll(
+	ctx context.Context, tenantID string, marks *tracemarks.Marks, rules compactor.Config,
+) error {
 	rules.KeepExpiredTempo = false // the output would expire at once
 	for id := range w.dirty[tenantID] {
 		now, all := w.cfg.Now(), w.tenantBlocks(tenantID).Metas()
@@ -241,7 +247,8 @@ func (w *marksWorker) rewriteAll(ctx context.Context, tenantID string, marks *tr
 			continue
 		}
 		began := time.Now()
-		m, err := w.merges.replace(ctx, job, func() bool { return w.ownsIndex(tenantID) }, func(dir string) (*block.Meta, error) {
+		isOwner := func() bool { return w.ownsIndex(tenantID) }
+		m, err := w.merges.replace(ctx, job, isOwner, func(dir string) (*block.Meta, error) {
 			return compactor.Rewrite(ctx, w.b, job, marks.DeletedIn(id), dir)
 		})
 		if m != nil {

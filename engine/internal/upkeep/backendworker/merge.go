@@ -45,7 +45,10 @@ type mergeWorker struct {
 
 func newMergeWorker(p *workplace) *mergeWorker {
 	return &mergeWorker{
-		workplace: p, isSmall: (*compactor.Job).IsSmall, failed: map[uint32]*failedJob{}, unreadable: map[block.ID]time.Time{},
+		workplace:  p,
+		isSmall:    (*compactor.Job).IsSmall,
+		failed:     map[uint32]*failedJob{},
+		unreadable: map[block.ID]time.Time{},
 	}
 }
 
@@ -193,7 +196,9 @@ func (w *mergeWorker) merge(ctx context.Context, job compactor.Job, wanted func(
 
 // replace publishes the output of a job, which write puts below a folder. Because that may take minutes, it checks again
 // before the upload that the result is still needed.
-func (w *mergeWorker) replace(ctx context.Context, job compactor.Job, owned func() bool, write func(dir string) (*block.Meta, error)) (m *block.Meta, err error) {
+func (w *mergeWorker) replace(
+	ctx context.Context, job compactor.Job, owned func() bool, write func(dir string) (*block.Meta, error),
+) (m *block.Meta, err error) {
 	dir, err := os.MkdirTemp(w.cfg.Dir, scratchPrefix)
 	if err != nil {
 		return nil, err

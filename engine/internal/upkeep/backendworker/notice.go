@@ -13,7 +13,9 @@ import (
 
 // announceRetention logs how much a new retention deletes, before the blocks leave the index. For a worker that has
 // just started, a retention is new if blocks are so far beyond it that they would be gone already.
-func (w *maintenanceWorker) announceRetention(t *ownedTenant, now time.Time, over []*block.Meta, rules compactor.Config) {
+func (w *maintenanceWorker) announceRetention(
+	t *ownedTenant, now time.Time, over []*block.Meta, rules compactor.Config,
+) {
 	before := t.retention
 	t.retention = &rules.Retention
 	isNew := before != nil && *before != rules.Retention

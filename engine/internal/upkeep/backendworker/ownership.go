@@ -46,7 +46,9 @@ func (t *ownedTenant) isForeign(id block.ID, modified time.Time) bool {
 	return ok && examined.Equal(modified)
 }
 
-func (w *maintenanceWorker) listFolder(ctx context.Context, tenantID string, id block.ID) (objects []bucket.Object, _ error) {
+func (w *maintenanceWorker) listFolder(
+	ctx context.Context, tenantID string, id block.ID,
+) (objects []bucket.Object, _ error) {
 	err := w.b.List(ctx, block.Path(tenantID, id), func(o bucket.Object) error {
 		objects = append(objects, o)
 		return nil
@@ -54,7 +56,9 @@ func (w *maintenanceWorker) listFolder(ctx context.Context, tenantID string, id 
 	return objects, err
 }
 
-func (w *maintenanceWorker) isOwnFolder(ctx context.Context, tenantID string, id block.ID, objects []bucket.Object) (bool, error) {
+func (w *maintenanceWorker) isOwnFolder(
+	ctx context.Context, tenantID string, id block.ID, objects []bucket.Object,
+) (bool, error) {
 	var parquet []bucket.Object
 	needsProof := false // a removal that was interrupted may have left only summaries, whose names have checksums
 	for _, o := range objects {

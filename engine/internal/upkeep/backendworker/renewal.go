@@ -29,7 +29,9 @@ func (w *maintenanceWorker) isDue(written, now time.Time) bool {
 
 // prepareRemoval makes a cycle rewrite an old index if blocks that it leaves out will soon be removed. A reader that
 // knows no renewals would otherwise find these blocks by listing, and miss them in a query.
-func (w *maintenanceWorker) prepareRemoval(t *ownedTenant, now time.Time, over, oversized []*block.Meta, rules compactor.Config) {
+func (w *maintenanceWorker) prepareRemoval(
+	t *ownedTenant, now time.Time, over, oversized []*block.Meta, rules compactor.Config,
+) {
 	soon := func(m *block.Meta) bool { return compactor.Removable(now.Add(w.readerDelay()), m, rules) }
 	if x := t.index; x != nil {
 		x.mustRewrite = w.isDue(x.built, now) && (len(oversized) > 0 || slices.ContainsFunc(over, soon))

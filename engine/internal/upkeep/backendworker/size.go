@@ -20,7 +20,9 @@ func exceedsSizeLimit(h *catalog.TenantBlocks, rules compactor.Config) bool {
 }
 
 // removeOversized removes the blocks beyond the size limit, in order, once they have been out of the index long enough.
-func (w *maintenanceWorker) removeOversized(ctx context.Context, t *ownedTenant, now time.Time, oversized []*block.Meta) error {
+func (w *maintenanceWorker) removeOversized(
+	ctx context.Context, t *ownedTenant, now time.Time, oversized []*block.Meta,
+) error {
 	for _, m := range oversized {
 		if t.unlisted[m.ID].IsZero() {
 			t.unlisted[m.ID] = now

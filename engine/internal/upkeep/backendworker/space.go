@@ -236,7 +236,9 @@ func (w *maintenanceWorker) freeSpace(ctx context.Context, now time.Time) error 
 
 // removeUnpinned removes a block after adding its spans to their pins. ApplyMarks does that too, but a block that is
 // removed early may not have had its turn. If it has waited for the readers, the last poll knows its pins.
-func (w *maintenanceWorker) removeUnpinned(ctx context.Context, b catalog.StoredBlock, reason string, hasWaited bool) error {
+func (w *maintenanceWorker) removeUnpinned(
+	ctx context.Context, b catalog.StoredBlock, reason string, hasWaited bool,
+) error {
 	m := b.Meta
 	if w.cfg.Marks != nil {
 		marks, err := w.cfg.Marks.Polled(ctx, m.Tenant)

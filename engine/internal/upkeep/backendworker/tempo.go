@@ -47,7 +47,9 @@ func (w *maintenanceWorker) indexedBlocks(tenantID string, h *catalog.TenantBloc
 
 // removeCompacted removes blocks that Tempo has marked for deletion. While Tempo may still run, they are left to it until the
 // mark is older than the retention.
-func (w *maintenanceWorker) removeCompacted(ctx context.Context, tenantID string, now time.Time, h *catalog.TenantBlocks, rules compactor.Config) error {
+func (w *maintenanceWorker) removeCompacted(
+	ctx context.Context, tenantID string, now time.Time, h *catalog.TenantBlocks, rules compactor.Config,
+) error {
 	for _, b := range h.Compacted {
 		age := now.Sub(b.Modified)
 		expired := rules.Retention > 0 && age > rules.Retention

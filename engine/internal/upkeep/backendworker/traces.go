@@ -188,7 +188,9 @@ func inputsOf(jobs []compactor.Job) map[block.ID]bool {
 }
 
 // buildTraceIndex writes the trace index of some blocks to the bucket.
-func (w *indexWorker) buildTraceIndex(ctx context.Context, tenantID string, members []*block.Meta) (g traceGroup, err error) {
+func (w *indexWorker) buildTraceIndex(
+	ctx context.Context, tenantID string, members []*block.Meta,
+) (g traceGroup, err error) {
 	dir, err := os.MkdirTemp(w.cfg.Dir, scratchPrefix+"traces-*")
 	if err != nil {
 		return g, err
@@ -243,7 +245,9 @@ func tracesOf(ctx context.Context, b bucket.Bucket, cache *block.Cache, m *block
 }
 
 // removeTraceIndexes removes the trace indexes of a tenant except some, once they are old enough.
-func (w *indexWorker) removeTraceIndexes(ctx context.Context, tenantID string, except []traceGroup, age time.Duration) error {
+func (w *indexWorker) removeTraceIndexes(
+	ctx context.Context, tenantID string, except []traceGroup, age time.Duration,
+) error {
 	var old []string
 	err := w.b.List(ctx, catalog.TraceIndexPrefix+tenantID+"/", func(o bucket.Object) error {
 		used := slices.ContainsFunc(except, func(g traceGroup) bool { return strings.HasSuffix(o.Name, "/"+g.id) })

@@ -50,7 +50,9 @@ func (w *maintenanceWorker) readWhole(ctx context.Context, t *ownedTenant, now t
 }
 
 // checkPages finds damage that a sound footer does not show, while the inputs can still repair it.
-func (w *maintenanceWorker) checkPages(ctx context.Context, t *ownedTenant, now time.Time, id block.ID, b *block.Block) error {
+func (w *maintenanceWorker) checkPages(
+	ctx context.Context, t *ownedTenant, now time.Time, id block.ID, b *block.Block,
+) error {
 	if c, ok := t.pageChecks[id]; ok {
 		return c.damage
 	}
