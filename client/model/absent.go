@@ -21,10 +21,15 @@ func (p *Probes) AwayDisks() []ringapi.Absence {
 				a.Name = a.Instance + "@" + a.Disk
 				a.InRing = false
 			}
-			a.Name, a.Instance, a.Ring = Printable(a.Name), Printable(a.Instance), Printable(a.Ring)
-			a.Disk, a.Zone = Printable(a.Disk), Printable(a.Zone)
+			a.Name = Printable(a.Name)
+			a.Instance = Printable(a.Instance)
+			a.Ring = Printable(a.Ring)
+			a.Disk = Printable(a.Disk)
+			a.Zone = Printable(a.Zone)
 			// Processes differ for a moment. Queries fail if any of them needs the disk.
-			if known, ok := byDisk[a.Disk]; !ok || a.Version > known.Version || (a.Version == known.Version && a.Needed) {
+			known, isKnown := byDisk[a.Disk]
+			isMoreNeeded := a.Version == known.Version && a.Needed
+			if !isKnown || a.Version > known.Version || isMoreNeeded {
 				byDisk[a.Disk] = a
 			}
 		}
@@ -52,7 +57,11 @@ func (p *Probes) replacedDisks() map[string]bool {
 // one ring, and "" all of them.
 func (s *Snapshot) Absent(ringName string) []ringapi.Absence {
 	return slices.DeleteFunc(s.Probes().AwayDisks(), func(a ringapi.Absence) bool {
-		return (ringName != "" && a.Ring != ringName) || a.InRing || a.State == ringapi.HolderForgotten || s.hasEntryOf(&a)
+		isOfOtherRing := ringName != "" && a.Ring != ringName
+		if isOfOtherRing || a.State == ringapi.HolderForgotten {
+			return true
+		}
+		return a.InRing || s.hasEntryOf(&a)
 	})
 }
 
@@ -94,7 +103,14 @@ func (s *Snapshot) NeededDisks() []ringapi.Absence {
 			p, ok := r.Partition(a.Partition)
 			return ok && a.Ring == ringapi.HeldByLiveStores && p.Verdict == Critical
 		})
-		return !a.Needed || (a.InRing && showsIt) || (!a.InRing && s.hasEntryOf(&a))
+		switch {
+		case !a.Needed:
+			return true
+		case a.InRing:
+			return showsIt
+		default:
+			return s.hasEntryOf(&a)
+		}
 	})
 }
 
@@ -113,8 +129,12 @@ func (s *Snapshot) absenceProblems() []Reason {
 // ingester. Queries would fail if that one stopped before the others have copied from it.
 func (s *Snapshot) recordedAbsences(r *Ring) (out []absence) {
 	for _, a := range s.Probes().AwayDisks() {
-		if a.Ring == ringapi.HeldByIngesters && a.Ring == r.Name && !a.InRing && a.State != ringapi.HolderUploaded &&
-			a.Copies < r.ReplicationFactor && !s.hasEntryOf(&a) {
+		isOfRing := a.Ring == ringapi.HeldByIngesters && a.Ring == r.Name
+		lacksCopies := a.State != ringapi.HolderUploaded && a.Copies < r.ReplicationFactor
+		if !isOfRing || !lacksCopies {
+			continue
+		}
+		if !a.InRing && !s.hasEntryOf(&a) {
 			out = append(out, absence{a.Name, a.Zone, "absent, and its spans are not copied yet"})
 		}
 	}

@@ -77,7 +77,8 @@ func Build(v *gossip.View, o Options) *Snapshot {
 	slices.Sort(s.Unreachable)
 	reuse := reuse{o.Previous}
 	keys := s.decode(v.Pairs, o.Values, reuse)
-	s.Products, s.Unauthenticated = c.detectProducts(keys, probes), o.Config.acceptsAnyNode()
+	s.Products = c.detectProducts(keys, probes)
+	s.Unauthenticated = o.Config.acceptsAnyNode()
 	for _, p := range probes.Processes {
 		s.Unauthenticated = s.Unauthenticated || p.Config.acceptsAnyNode()
 	}

@@ -240,8 +240,10 @@ func (s *stopChecks) addComponents(v *Snapshot, req StopRequest, found set) {
 	for i := range v.Components {
 		c := &v.Components[i]
 		for _, p := range c.Processes {
-			if found[p.ID] || (slices.Contains(req.IDs, p.ID) && (req.Ring == "" || req.Ring == c.Name)) {
-				found[p.ID], s.components = true, including(s.components, c)
+			isSelected := req.Ring == "" || req.Ring == c.Name
+			if found[p.ID] || (isSelected && slices.Contains(req.IDs, p.ID)) {
+				found[p.ID] = true
+				s.components = including(s.components, c)
 			}
 		}
 	}

@@ -44,7 +44,7 @@ func (t Trouble) rank() int {
 
 // spreads reports whether a failure or a restart of a zone or a machine shows as this trouble in its processes.
 func (t Trouble) spreads() bool {
-	return t != "" && t != CannotStore && t != LostSpans && t != WrongClock
+	return !slices.Contains([]Trouble{"", CannotStore, LostSpans, WrongClock}, t)
 }
 
 // Scope is the kind of thing that has failed.
@@ -140,7 +140,8 @@ func (s *Snapshot) members() []*member {
 		if t != "" && (m.trouble == "" || t.rank() < m.trouble.rank()) {
 			m.trouble = t
 		}
-		m.zone, m.parts = cmp.Or(m.zone, zone), including(m.parts, part)
+		m.zone = cmp.Or(m.zone, zone)
+		m.parts = including(m.parts, part)
 	}
 	for n := range s.Rings {
 		r := &s.Rings[n]
@@ -202,7 +203,8 @@ const fewestInZone = 3
 // sharedCauses returns the zones and machines whose processes have failed together. A zone that has failed on only one
 // machine is reported as that machine, because the operator has to repair it there.
 func sharedCauses(all, troubled []*member) (out []Cause) {
-	zoneOf, machineOf := func(m *member) string { return m.zone }, func(m *member) string { return m.machine }
+	zoneOf := func(m *member) string { return m.zone }
+	machineOf := func(m *member) string { return m.machine }
 	taken := set{}
 	// failedIn returns the failed processes of a place. whole is true if it has no others, and is not the only place.
 	failedIn := func(placeOf func(*member) string, place string) (failed []*member, whole bool) {
@@ -238,8 +240,9 @@ func sharedCauses(all, troubled []*member) (out []Cause) {
 	for _, zone := range placesOf(troubled, zoneOf) {
 		failed, whole := failedIn(zoneOf, zone)
 		machines := placesOf(failed, machineOf)
-		if (len(failed) >= fewestInZone || (whole && len(failed) > 1)) &&
-			(len(machines) != 1 || !machineFailed(machines[0])) {
+		hasZoneFailed := len(failed) >= fewestInZone || (whole && len(failed) > 1)
+		isOneMachine := len(machines) == 1 && machineFailed(machines[0])
+		if hasZoneFailed && !isOneMachine {
 			take(Cause{Scope: OfZone, Name: zone, Partial: !whole}, failed)
 		}
 	}
@@ -289,7 +292,8 @@ func (s *Snapshot) missingParts() (out []Cause) {
 // is less likely. If it was one, it remains when the zone has returned.
 func absorbUnplaced(causes []Cause, all []*member) []Cause {
 	zone := slices.IndexFunc(causes, func(c Cause) bool {
-		return c.Scope == OfZone && !c.Partial && (c.Trouble == Down || c.Trouble == NoResponse)
+		isWholeZone := c.Scope == OfZone && !c.Partial
+		return isWholeZone && (c.Trouble == Down || c.Trouble == NoResponse)
 	})
 	if zone < 0 {
 		return causes
@@ -297,7 +301,8 @@ func absorbUnplaced(causes []Cause, all []*member) []Cause {
 	out := slices.Clone(causes[:zone+1])
 	for _, c := range causes[zone+1:] {
 		placed := slices.ContainsFunc(all, func(m *member) bool { return m.id == c.Name && m.zone != "" })
-		if c.Scope == OfComponent || (c.Scope == OfProcess && !placed && c.Trouble.rank() <= NoResponse.rank()) {
+		isDownAnywhere := c.Scope == OfProcess && !placed && c.Trouble.rank() <= NoResponse.rank()
+		if c.Scope == OfComponent || isDownAnywhere {
 			out[zone].add(c.Processes, c.Parts)
 		} else {
 			out = append(out, c)

@@ -32,7 +32,9 @@ func (i *Instance) isMisdated(r *Ring) bool {
 		return false
 	}
 	ahead := i.process.Clock.Ahead
-	return (ahead > 0 && time.Duration(i.HeartbeatAge) < -MaxSkew) || (ahead < 0 && i.HeartbeatAge > r.HeartbeatTimeout)
+	isPostdated := ahead > 0 && time.Duration(i.HeartbeatAge) < -MaxSkew
+	isBackdated := ahead < 0 && i.HeartbeatAge > r.HeartbeatTimeout
+	return isPostdated || isBackdated
 }
 
 // ClusterClock returns the clock that most processes have. This machine has a vote too, if any process agrees with it.
@@ -50,7 +52,8 @@ func (p *Probes) ClusterClock() Clock {
 	slices.Sort(all)
 	best := Clock{}
 	most := 0
-	for from, to := 0, 0; from < len(all); from = to {
+	to := 0
+	for from := 0; from < len(all); from = to {
 		for to < len(all) && all[to]-all[from] <= MaxSkew {
 			to++
 		}

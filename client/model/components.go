@@ -125,8 +125,11 @@ func (c *census) onlyWrites() bool {
 	shown := func(spec product.Component) bool {
 		named := func(p *Process) bool { return spec.Address != "" && p.Config.Text(spec.Address) != "" }
 		runs := func(found candidate) bool { return found.runs(c.described, spec.Name) }
-		return spec.Serves == product.Queries && (len(probes.running(spec.Name)) > 0 ||
-			slices.ContainsFunc(probes.Processes, named) || slices.ContainsFunc(c.candidates, runs))
+		if spec.Serves != product.Queries {
+			return false
+		}
+		return len(probes.running(spec.Name)) > 0 || slices.ContainsFunc(probes.Processes, named) ||
+			slices.ContainsFunc(c.candidates, runs)
 	}
 	gossips := func(spec product.Component) bool { return spec.Serves == product.Queries && spec.Gossips }
 	return c.listsAll() && slices.ContainsFunc(c.described.Components, gossips) &&
@@ -167,7 +170,8 @@ func (c *census) addNodes(failed map[string]Contact) {
 		n := c.nodes[Printable(raw.Name)]
 		status := statusOf(raw, failed)
 		p := ComponentProcess{ID: n.ProcessID(), Addr: n.Addr, Pod: c.pods.find(n.ProcessID(), n.Addr)}
-		if n.Guest || status == nodematch.Left || responded[n.Addr] || responded[p.ID] {
+		hasResponded := responded[n.Addr] || responded[p.ID]
+		if n.Guest || status == nodematch.Left || hasResponded {
 			continue
 		}
 		p.judge(status)
@@ -220,8 +224,10 @@ func (p *ComponentProcess) judge(status nodematch.Status) {
 func (c *census) responder(p *Process, spec *product.Component) ComponentProcess {
 	out := ComponentProcess{ID: cmp.Or(c.ids[p], TrimNodeSuffix(p.DisplayName())), Addr: cmp.Or(p.Node, p.Host)}
 	out.Pod = c.pods.find(out.ID, p.Node)
-	out.Health, out.waits = Healthy, spec.Waits != "" && strings.Contains(p.NotReady, spec.Waits)
-	if p.NotReady != "" && !p.isCatchingUp() && (out.waits || !p.servesUnready(nil)) {
+	out.Health = Healthy
+	out.waits = spec.Waits != "" && strings.Contains(p.NotReady, spec.Waits)
+	isUnready := p.NotReady != "" && !p.isCatchingUp()
+	if isUnready && (out.waits || !p.servesUnready(nil)) {
 		out.Health = Unhealthy
 		out.Evidence = "not ready: " + p.NotReady
 		out.trouble = Unready
@@ -279,11 +285,14 @@ func (c *Component) judge(complete bool) {
 		c.Verdict = Critical
 		c.Problem = "no process runs it"
 	case c.HealthyCount == 0 && complete && uncertain:
-		c.Verdict, c.Problem = Unknown, "no process is known to serve: "+JoinSome(troubled)
+		c.Verdict = Unknown
+		c.Problem = "no process is known to serve: " + JoinSome(troubled)
 	case c.HealthyCount == 0 && complete:
-		c.Verdict, c.Problem = Critical, "no process serves: "+JoinSome(troubled)
+		c.Verdict = Critical
+		c.Problem = "no process serves: " + JoinSome(troubled)
 	case len(troubled) > 0:
-		c.Verdict, c.Problem = Warning, "unhealthy: "+JoinSome(troubled)
+		c.Verdict = Warning
+		c.Problem = "unhealthy: " + JoinSome(troubled)
 	}
 }
 

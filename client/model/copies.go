@@ -105,8 +105,10 @@ func (s CopyShare) PercentText() string { return humanize.Spaced(humanize.WholeP
 // have changed. It is nil for other products.
 func (r *Ring) CopyingFrom(i *Instance) (ids []string) {
 	p := i.process
-	if p == nil || p.Report == nil || p.Report.Ingesters == nil || p.Report.Ingesters.Own == nil ||
-		r.spec().Ingesters == nil {
+	if p == nil || p.Report == nil || r.spec().Ingesters == nil {
+		return nil
+	}
+	if p.Report.Ingesters == nil || p.Report.Ingesters.Own == nil {
 		return nil
 	}
 	for _, id := range p.Report.Ingesters.Own.Uncopied {

@@ -47,7 +47,8 @@ func (s *Snapshot) decode(pairs []wire.Pair, values map[string]Value, reuse reus
 	var keys []string
 	for _, p := range pairs {
 		v, known := values[p.Key]
-		p.Key, p.Codec = Printable(p.Key), Printable(p.Codec)
+		p.Key = Printable(p.Key)
+		p.Codec = Printable(p.Codec)
 		keys = append(keys, p.Key)
 		if !known {
 			v.Bytes = len(p.Value)

@@ -104,7 +104,8 @@ func (p *Probes) Stalls() (stalls []Stall, unknown []ringapi.Work) {
 // addEnds adds the refusals at the entrance and the stalls at the exit.
 func (h *Headline) addEnds(s *Snapshot) {
 	if reason, ok := s.Probes().RefusedWrites(); ok {
-		h.Refused, h.Verdict = reason.Verdict, h.Verdict.Worse(reason.Verdict)
+		h.Refused = reason.Verdict
+		h.Verdict = h.Verdict.Worse(reason.Verdict)
 		h.affect(product.Writes, reason.Verdict)
 	}
 	h.Stalls, h.UnknownWork = s.Probes().Stalls()
@@ -144,7 +145,11 @@ func (s *Snapshot) stalledUploads(r *Ring, ids []string) (reasons, limits []Reas
 	// An instance that was not read shares the bucket with an instance that has stalled.
 	stalled := r.idsWhere(func(i *Instance) bool {
 		evidence, known := i.process.progressOf(ringapi.WorkUploads)
-		if storage == nil || i.process == nil || (known && evidence == "") || !slices.Contains(ids, i.ID) {
+		if storage == nil || i.process == nil {
+			return false
+		}
+		isUploading := known && evidence == ""
+		if isUploading || !slices.Contains(ids, i.ID) {
 			return false
 		}
 		if i.Pod != nil && i.Pod.Mounts != nil && !i.Pod.Mounts.keeps(i.process.Config.Text(storage.Folder)) {

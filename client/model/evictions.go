@@ -29,7 +29,8 @@ type Refusal struct {
 func (s *Snapshot) LastRefusal() *Refusal {
 	if r := s.Probes().Refusal; r != nil && s.At.Sub(r.At) < refusalLife && !s.Guard().inactive() {
 		pod := s.Pod(r.Pod)
-		if s.Guard() == nil || (pod != nil && (pod.Lifecycle == nil || pod.Lifecycle.Created.Before(r.At))) {
+		isSamePod := pod != nil && (pod.Lifecycle == nil || pod.Lifecycle.Created.Before(r.At))
+		if s.Guard() == nil || isSamePod {
 			return r
 		}
 	}

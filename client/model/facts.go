@@ -59,8 +59,9 @@ func (c *contents) reportedSettings(key, known string) reported {
 	spec := specOf(known, key)
 	users := map[*Process]bool{}
 	// Ingesters place nothing, and some charts give them no settings for that. Those of tempod copy from each other.
-	readersDecide := spec.Ingesters != nil && known != "" && !product.Named(known).Native &&
-		len(probes.running("distributor")) > 0 && len(probes.running("querier")) > 0
+	isOfOtherProduct := known != "" && !product.Named(known).Native
+	hasReaders := len(probes.running("distributor")) > 0 && len(probes.running("querier")) > 0
+	readersDecide := spec.Ingesters != nil && isOfOtherProduct && hasReaders
 	if !readersDecide {
 		for _, p := range c.registered(key) {
 			users[p] = true

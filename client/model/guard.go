@@ -130,7 +130,11 @@ func (s *Snapshot) GuardText() string {
 func (s *Snapshot) abandoned() (ids []string) {
 	for _, h := range s.Probes().Handovers {
 		if r, ok := s.Ring(h.Ring); ok && h.Final {
-			if i, ok := r.Instance(h.ID); ok && (i.ReadOnly || h.ClosesPartition || i.Health != Healthy) {
+			i, isInRing := r.Instance(h.ID)
+			if !isInRing {
+				continue
+			}
+			if i.ReadOnly || h.ClosesPartition || i.Health != Healthy {
 				ids = including(ids, h.ID)
 			}
 		}

@@ -80,7 +80,8 @@ func (s *Snapshot) PlanHandovers(id string, final bool) (out []Handover) {
 		r := &s.Rings[n]
 		own := r.known().OwnRing(r.Key)
 		i, found := r.Instance(id)
-		if !found || own == nil || own.Exit == nil || r.Unused {
+		hasExit := own != nil && own.Exit != nil
+		if !found || !hasExit || r.Unused {
 			continue
 		}
 		_, losing := s.returningEmpty(r, []string{id}, false)
@@ -94,7 +95,9 @@ func (s *Snapshot) PlanHandovers(id string, final bool) (out []Handover) {
 		if lacksSetting(own.Exit, i) && flushesItself(own.Storage, i.process.Config, i.Pod) {
 			h.Flush = false // its entry is removed afterwards
 		}
-		if len(losing)+len(uploading) > 0 || (final && s.storageOf(r) != nil && !i.Drained()) {
+		losesDisk := len(losing)+len(uploading) > 0
+		leavesUndrained := final && s.storageOf(r) != nil && !i.Drained()
+		if losesDisk || leavesUndrained {
 			h.Upload = planUpload(&h, own.Exit, i.Pod)
 		}
 		if final || h.Flush || len(uploading) > 0 {
@@ -172,7 +175,8 @@ func (s *Snapshot) findPartition(h *Handover) {
 	for n := range s.PartitionRings {
 		r := &s.PartitionRings[n]
 		for _, o := range r.AllOwners() {
-			if o.Instance == h.ID && r.InstanceRing == h.Ring && !r.Unused && !r.sharded {
+			isOwner := o.Instance == h.ID && r.InstanceRing == h.Ring
+			if isOwner && !r.Unused && !r.sharded {
 				h.Partitions = r.Key
 				h.Partition = o.Partition
 			}
@@ -187,7 +191,8 @@ func (h *Handover) BecomesReadOnly() bool {
 	}
 	described := product.Named(h.Product)
 	rules := described.Ring(h.Ring).Ingesters
-	return h.Final && h.Partitions == "" && rules != nil && (described.Native || rules.ReadOnly != "")
+	canBeReadOnly := rules != nil && (described.Native || rules.ReadOnly != "")
+	return h.Final && h.Partitions == "" && canBeReadOnly
 }
 
 // GapText announces the gap; "" if there is none.

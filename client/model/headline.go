@@ -235,7 +235,8 @@ func (r *Ring) degraded() bool {
 
 func (h *Headline) addPartitions(s *Snapshot, r *PartitionRing) {
 	owners, known := s.Ring(r.InstanceRing)
-	if r.Unused || r.sharded || (known && !owners.spec().TakesWrites) {
+	ownersTakeNoWrites := known && !owners.spec().TakesWrites
+	if r.Unused || r.sharded || ownersTakeNoWrites {
 		return
 	}
 	for _, reason := range r.Reasons {

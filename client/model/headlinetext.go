@@ -79,7 +79,8 @@ func (h *Headline) effect() string {
 		text = "other " + text
 	}
 	// The name of a zone or a node does not say what ran there.
-	if len(h.lacking) > 0 && len(h.Causes) > 0 && (h.Causes[0].Scope == OfZone || h.Causes[0].Scope == OfMachine) {
+	namesPlace := len(h.Causes) > 0 && (h.Causes[0].Scope == OfZone || h.Causes[0].Scope == OfMachine)
+	if len(h.lacking) > 0 && namesPlace {
 		text += " (no " + enumerate(h.lacking, "or") + " is left)"
 	}
 	return text
@@ -174,9 +175,9 @@ func describeCauses(causes []Cause, byName bool) string {
 	var clauses []string
 	for len(causes) > 0 {
 		first := causes[0]
+		isAlike := func(c Cause) bool { return c.Scope == first.Scope && c.Trouble == first.Trouble && !c.Partial }
 		n := 1
-		for n < len(causes) && causes[n].Scope == first.Scope && causes[n].Trouble == first.Trouble &&
-			!causes[n].Partial && !first.Partial {
+		for !first.Partial && n < len(causes) && isAlike(causes[n]) {
 			n++
 		}
 		clauses = append(clauses, describeAlike(causes[:n], byName))

@@ -45,7 +45,8 @@ func Islands(views []*Snapshot) [][]string {
 // connected reports whether two nodes know each other. Over HTTP the name of a node may be unknown; it is then
 // connected to nodes that know any of the same nodes. Without a list of nodes there is no evidence of a split.
 func connected(a, b string, alive map[string]map[string]bool) bool {
-	if alive[a][b] || alive[b][a] || len(alive[a]) == 0 || len(alive[b]) == 0 {
+	lacksList := len(alive[a]) == 0 || len(alive[b]) == 0
+	if alive[a][b] || alive[b][a] || lacksList {
 		return true
 	}
 	if alive[a][a] && alive[b][b] {

@@ -78,7 +78,8 @@ func (s *Snapshot) doubtful(r *Ring) (unready, late []string) {
 	// Over HTTP no node is contacted, and gossip lists a killed one as alive for a while, so the word of the user is not
 	// enough to stop another instance.
 	unready = r.idsWhere(func(i *Instance) bool {
-		return i.isUnconfirmed() || (i.serves && i.Readiness == ReadinessGiven && s.Mode == HTTP)
+		isOnlyAssumed := i.serves && i.Readiness == ReadinessGiven && s.Mode == HTTP
+		return i.isUnconfirmed() || isOnlyAssumed
 	})
 	if timeout := r.possible.timeout; timeout < time.Duration(r.HeartbeatTimeout) {
 		late = r.idsWhere(func(i *Instance) bool { return i.serves && time.Duration(i.HeartbeatAge) > timeout })
@@ -130,7 +131,8 @@ func (j *judge) withLeased(leases []Lease) *judge {
 			if !skip[id] {
 				statefulSet, _ := statefulSetOf(id)
 				zone := cmp.Or(zones[id], zonesOfSets[statefulSet])
-				skip[id], with.absent = true, append(with.absent, absence{id, zone, "leased by " + callerOf(lease)})
+				skip[id] = true
+				with.absent = append(with.absent, absence{id, zone, "leased by " + callerOf(lease)})
 			}
 		}
 	}
@@ -263,7 +265,8 @@ func (j *judge) attempts(h *Hypothesis, bases []attempt) iter.Seq[attempt] {
 			all := make([]attempt, len(bases))
 			for k, base := range bases {
 				all[k] = stage
-				all[k].before, all[k].after = base.before.without(down...), base.after.without(down...)
+				all[k].before = base.before.without(down...)
+				all[k].after = base.after.without(down...)
 				if n == 0 && k > 0 {
 					all[k].doubt = IfSettings
 				}

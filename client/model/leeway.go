@@ -111,8 +111,9 @@ func (s *Snapshot) leeway(r *Ring) *Leeway {
 		s.countAny(r, l)
 	}
 	for _, z := range r.Zones {
-		if ids := r.servingIn(z.Name); r.ZoneAware && len(ids) > 0 && len(l.Refused) > 0 && slices.Equal(ids, l.MayStop) &&
-			s.mayStop(r, ids) {
+		ids := r.servingIn(z.Name)
+		isOnlyZone := len(l.Refused) > 0 && len(ids) > 0 && slices.Equal(ids, l.MayStop)
+		if r.ZoneAware && isOnlyZone && s.mayStop(r, ids) {
 			l.Zone = z.Name
 		}
 	}
@@ -220,9 +221,15 @@ func (s *Snapshot) Margins(key string) (write, read *Quorum) {
 	var count func() int
 	unused := false
 	if r, ok := s.Ring(key); ok {
-		write, read, unused, count = r.Write, r.Read, r.Unused, func() int { return s.Leeway(r).Any }
+		write = r.Write
+		read = r.Read
+		unused = r.Unused
+		count = func() int { return s.Leeway(r).Any }
 	} else if r, ok := s.PartitionRing(key); ok {
-		write, read, unused, count = r.Write, r.Read, r.Unused, func() int { return s.fewestToSpare(r) }
+		write = r.Write
+		read = r.Read
+		unused = r.Unused
+		count = func() int { return s.fewestToSpare(r) }
 	}
 	margin, ok := smallerMargin(write, read)
 	if !ok || unused || s.contents == nil {
@@ -258,7 +265,9 @@ func (s *Snapshot) fewestToSpare(r *PartitionRing) int {
 // That may also limit a partition whose owners no request needs now, such as one that is about to become ACTIVE.
 func (s *Snapshot) OwnersToSpare(r *PartitionRing, p *Partition) *int {
 	owners, ok := s.Ring(r.InstanceRing)
-	if !ok || s.contents == nil || !r.HoldsData() || (p.CanLose != nil && *p.CanLose <= 0) {
+	canJudge := ok && s.contents != nil && r.HoldsData()
+	hasNoneToSpare := p.CanLose != nil && *p.CanLose <= 0
+	if !canJudge || hasNoneToSpare {
 		return p.CanLose
 	}
 	m := &s.contents.stops

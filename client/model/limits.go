@@ -124,7 +124,8 @@ func (r *Ring) undrained(ids []string) (Reason, bool) {
 func (s *Snapshot) EntryNeededUntil(r *Ring, id string) time.Time {
 	i, isInRing := r.Instance(id)
 	_, needsDrain := r.costNeedingDrain()
-	if !isInRing || !needsDrain || !s.keepsOwnCopies(r) || i.Tokens == 0 {
+	takesWrites := isInRing && i.Tokens != 0
+	if !takesWrites || !needsDrain || !s.keepsOwnCopies(r) {
 		return time.Time{}
 	}
 	if r.Read == nil || !r.Read.OK { // failed queries are worse than incomplete ones
@@ -144,7 +145,10 @@ func (r *Ring) shows(cost product.Cost) (shown, responded bool) {
 	for n := range r.Instances {
 		if p := r.Instances[n].process; p != nil {
 			holds, known := cost.When.Holds(p.Config)
-			shown = shown || (holds && known && (cost.Runs == "" || p.Runs(cost.Runs)))
+			isConcerned := cost.Runs == "" || p.Runs(cost.Runs)
+			if holds && known && isConcerned {
+				shown = true
+			}
 			responded = responded || known
 		}
 	}

@@ -149,7 +149,8 @@ func (s *Snapshot) lookupPartition(r *PartitionRing, req LookupRequest) Placemen
 	}
 	id, err := lookup.ActivePartitionForKey(req.Key)
 	if err != nil {
-		p.WriteError, p.ReadError = err.Error(), err.Error()
+		p.WriteError = err.Error()
+		p.ReadError = err.Error()
 		return p
 	}
 	p.Partition = &id
@@ -160,7 +161,8 @@ func (s *Snapshot) lookupPartition(r *PartitionRing, req LookupRequest) Placemen
 	}
 	writes, reads := s.ownersScenario(r).owners(r, part)
 	idle := r.sharded || r.Unused
-	p.WriteOK, p.ReadOK = writes.margin() >= 0 || idle, reads.margin() >= 0 || idle
+	p.WriteOK = writes.margin() >= 0 || idle
+	p.ReadOK = reads.margin() >= 0 || idle
 	if !p.WriteOK {
 		p.WriteError = fmt.Sprintf("partition %d: %s", id, part.Problem)
 	}

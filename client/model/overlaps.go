@@ -49,7 +49,8 @@ func (s *Snapshot) Overlaps(r *Ring) *Overlaps {
 	number := make(map[string]int, len(o.ids))
 	healthy := make([]bool, len(o.ids))
 	for n, id := range o.ids {
-		number[id], healthy[n] = n, r.IsHealthyCopy(&r.Instances[n])
+		number[id] = n
+		healthy[n] = r.IsHealthyCopy(&r.Instances[n])
 	}
 	placed := whole.Writable()
 	op := ring.Write

@@ -75,7 +75,8 @@ func (s *Snapshot) fillPartitions(r *PartitionRing, d *partition.Desc, p ringSet
 		ownerInstances(d), s.instanceIDs())
 	instances, found := s.Ring(r.InstanceRing)
 	if found {
-		r.HeartbeatTimeout, r.lostZones = instances.HeartbeatTimeout, instances.lostZones()
+		r.HeartbeatTimeout = instances.HeartbeatTimeout
+		r.lostZones = instances.lostZones()
 	}
 	built := partition.New(d)
 	owned := map[int32]float64{}
@@ -160,7 +161,9 @@ func byZone(a, b Owner) int {
 
 // Readable reports whether recent data can be read from the owner.
 func (o *Owner) Readable() bool {
-	return (o.Health == Healthy || o.Health == Future) && (o.State == "ACTIVE" || o.State == "PENDING" || o.State == "LEAVING")
+	isAlive := o.Health == Healthy || o.Health == Future
+	hasReadableState := o.State == "ACTIVE" || o.State == "PENDING" || o.State == "LEAVING"
+	return isAlive && hasReadableState
 }
 
 // ownerOf combines an owner entry with its instance.

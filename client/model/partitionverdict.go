@@ -57,13 +57,15 @@ func (s *Snapshot) judgePartitions(r *PartitionRing) {
 		p.WritesNeed = writes.need
 		p.ReadsNeed = reads.need
 		p.CanLose = nil
-		if reads.need > 0 && r.HoldsData() && (r.InstanceRing != "" || len(p.Owners) == 0) {
+		knowsOwners := r.InstanceRing != "" || len(p.Owners) == 0
+		if reads.need > 0 && r.HoldsData() && knowsOwners {
 			p.CanLose = new(marginOf(writes, reads))
 		}
 		reason := r.flaw(p)
 		if n := slices.IndexFunc(failures, func(f failure) bool { return f.partition == p }); n >= 0 {
 			// Instances of unknown health may turn one failure of the partition into another.
-			f, k := &failures[n], slices.IndexFunc(certain, func(f failure) bool { return f.partition == p })
+			f := &failures[n]
+			k := slices.IndexFunc(certain, func(f failure) bool { return f.partition == p })
 			reason.Verdict = Unknown
 			if k >= 0 {
 				f = &certain[k]
@@ -71,13 +73,16 @@ func (s *Snapshot) judgePartitions(r *PartitionRing) {
 			} else if len(p.Owners) == 0 {
 				reason.Verdict = Critical
 			}
-			reason.Code, reason.Instances, reason.Text = f.code, f.instances, describePartition(f, reason.Verdict == Critical)
+			reason.Code = f.code
+			reason.Instances = f.instances
+			reason.Text = describePartition(f, reason.Verdict == Critical)
 		}
 		p.Verdict = reason.Verdict
 		p.Problem = reason.Text
 		p.Code = reason.Code
 		if p.CanLose != nil {
-			r.Write, r.Read = withPartition(r.Write, "write", p, writes), withPartition(r.Read, "read", p, reads)
+			r.Write = withPartition(r.Write, "write", p, writes)
+			r.Read = withPartition(r.Read, "read", p, reads)
 		}
 		if p.Verdict != OK {
 			reason.Ring = r.Name
@@ -102,12 +107,15 @@ func withPartition(q *Quorum, operation string, p *Partition, owners ownerCount)
 	if q == nil {
 		q = &Quorum{Operation: operation, OK: true, Margin: owners.margin(), ZoneMargin: -1}
 	}
-	q.Ranges, q.Margin = q.Ranges+1, min(q.Margin, owners.margin())
+	q.Ranges = q.Ranges + 1
+	q.Margin = min(q.Margin, owners.margin())
 	if owners.margin() >= 0 {
 		return q
 	}
 	q.Unknown = (q.OK || q.Unknown) && p.Verdict == Unknown
-	q.OK, q.RangesWithout, q.Without = false, q.RangesWithout+1, min(keyspace.Rounded(q.Without+p.Traffic), 100)
+	q.OK = false
+	q.RangesWithout = q.RangesWithout + 1
+	q.Without = min(keyspace.Rounded(q.Without+p.Traffic), 100)
 	if operation == "read" {
 		q.Without = 100
 	}

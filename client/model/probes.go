@@ -93,8 +93,9 @@ func (p *Process) Registers(key, id, addr string) bool {
 	own := p.identity(key)
 	own.host = cmp.Or(own.host, p.Host)
 	agrees := func(known, value string) bool { return known == "" || known == value }
-	identified := own.id != "" || own.host != "" && own.port != ""
-	return identified && agrees(own.id, id) && agrees(own.host, host) && agrees(own.port, port)
+	identified := own.id != "" || (own.host != "" && own.port != "")
+	hasAddress := agrees(own.host, host) && agrees(own.port, port)
+	return identified && agrees(own.id, id) && hasAddress
 }
 
 // Expected is a process that the platform or the configuration of another process names.

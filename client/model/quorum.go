@@ -24,7 +24,8 @@ func QuorumOf(kind Kind, r *ring.Ring, op ring.Operation, now time.Time) *Quorum
 	}
 	q := &Quorum{Operation: "write", ZoneMargin: -1}
 	if op == ring.Read {
-		q.Operation, r = "read", r.Undrained()
+		q.Operation = "read"
+		r = r.Undrained()
 	} else {
 		r = r.Writable()
 	}
@@ -38,7 +39,8 @@ func QuorumOf(kind Kind, r *ring.Ring, op ring.Operation, now time.Time) *Quorum
 	q.Without = float64(report.LostKeys()) / (1 << 32) * 100
 	q.OK = report.Ranges > 0 && len(report.Lost) == 0
 	if report.Ranges == 0 {
-		q.Margin, q.Error = -1, ring.ErrEmptyRing.Error()
+		q.Margin = -1
+		q.Error = ring.ErrEmptyRing.Error()
 		return q
 	}
 	if op == ring.Read {

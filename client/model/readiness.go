@@ -104,7 +104,9 @@ func (j *instanceJudge) judge(id string, entry *ring.Instance) Instance {
 		result.evidence = why
 	}
 	out := j.ring.instanceOf(id, entry, result, now)
-	out.Readiness, out.process, out.Namesakes = readiness, p, j.processes.namesakes(Raw(id), j.ring.spec().Target())
+	out.Readiness = readiness
+	out.process = p
+	out.Namesakes = j.processes.namesakes(Raw(id), j.ring.spec().Target())
 	out.disputed = seenAsFailed && readiness == Ready
 	return out
 }
@@ -131,7 +133,10 @@ const forgottenAfter = 45 * time.Second
 // it serves, or calls to it succeed. A process that is stopping may still serve, but not for long.
 func (p *Process) servesUnready(calls []call) bool {
 	stopping := strings.Contains(strings.ToLower(p.NotReady), "stopping")
-	return !stopping && (product.Named(p.Product).ServesDespite(p.NotReady) || (p.Report == nil && succeed(calls)))
+	if stopping {
+		return false
+	}
+	return product.Named(p.Product).ServesDespite(p.NotReady) || (p.Report == nil && succeed(calls))
 }
 
 // separateAddresses finds the healthy instances that share an address. Requests for all of them reach one process, so
@@ -181,9 +186,9 @@ func (i *Instance) fail(health Health, evidence string) {
 
 // refine corrects the status of an instance's node by the result of its probe.
 func (j *instanceJudge) refine(node nodematch.Status, p *Process, addr string) nodematch.Status {
+	isUndecided := node == nodematch.Unknown || node == nodematch.Absent || node == nodematch.Unanswered
 	switch failed := j.options.Probes.Failed[addr]; {
-	case p != nil && (node == nodematch.Unknown || node == nodematch.Absent || node == nodematch.Unanswered ||
-		!j.gossiped):
+	case p != nil && (isUndecided || !j.gossiped):
 		return nodematch.Alive
 	case p != nil:
 		return node

@@ -85,10 +85,13 @@ func (s *Snapshot) simulateShards(r *Ring, w WhatIf, before, after *ring.Ring, s
 	for _, t := range tenants {
 		shard := after.ShuffleShard(t, *w.ShardSize)
 		q := QuorumOf(r.Kind, shard, ring.Write, s.At)
-		if q == nil || !sim.OK || sim.After.Write == nil || q.Margin >= sim.After.Write.Margin {
+		isWorse := q != nil && sim.After.Write != nil && q.Margin < sim.After.Write.Margin
+		if !sim.OK || !isWorse {
 			continue
 		}
-		q.Tenant, sim.After.Write, sim.OK = t, q, q.OK
+		q.Tenant = t
+		sim.After.Write = q
+		sim.OK = q.OK
 		if !q.OK {
 			sim.Reasons = append(sim.Reasons, Reason{Code: ReasonWriteQuorum, Ring: r.Name,
 				Text: fmt.Sprintf("writes of %s of %s would fail", percent(q.Without), q.keys())})

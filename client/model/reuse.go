@@ -66,7 +66,10 @@ func (u reuse) ring(s *Snapshot, r *Ring, p ringSettings) *Ring {
 		return nil
 	}
 	old, ok := u.previous.Ring(r.Key)
-	if !ok || old.Deleted != r.Deleted || old.HeartbeatTimeout != r.HeartbeatTimeout || old.Kind != p.Kind {
+	if !ok {
+		return nil
+	}
+	if old.Deleted != r.Deleted || old.HeartbeatTimeout != r.HeartbeatTimeout || old.Kind != p.Kind {
 		return nil
 	}
 	return old
@@ -106,13 +109,18 @@ func idsOf(d *ring.Desc, old *Ring) []string {
 
 // sameHealth reports whether two states of a ring that differ in heartbeats only have the same health and settings.
 func (r *Ring) sameHealth(old *Ring) bool {
-	return r.ReplicationFactor == old.ReplicationFactor && r.ZoneAware == old.ZoneAware &&
-		r.Unused == old.Unused &&
-		r.Assumed == old.Assumed && r.Name == old.Name && r.Product == old.Product && r.knownProduct == old.knownProduct &&
-		reflect.DeepEqual(r.possible, old.possible) && reflect.DeepEqual(r.reported, old.reported) &&
-		slices.EqualFunc(r.Instances, old.Instances, func(a, b Instance) bool {
-			return a.ID == b.ID && a.Health == b.Health && a.Evidence == b.Evidence && a.CountsForWrite == b.CountsForWrite && a.CountsForRead == b.CountsForRead
-		})
+	sameIdentity := r.Name == old.Name && r.Product == old.Product && r.knownProduct == old.knownProduct
+	samePlacement := r.ReplicationFactor == old.ReplicationFactor && r.ZoneAware == old.ZoneAware
+	sameUse := r.Unused == old.Unused && r.Assumed == old.Assumed
+	if !sameIdentity || !samePlacement || !sameUse {
+		return false
+	}
+	sameFacts := reflect.DeepEqual(r.possible, old.possible) && reflect.DeepEqual(r.reported, old.reported)
+	return sameFacts && slices.EqualFunc(r.Instances, old.Instances, func(a, b Instance) bool {
+		sameState := a.Health == b.Health && a.Evidence == b.Evidence
+		sameQuorums := a.CountsForWrite == b.CountsForWrite && a.CountsForRead == b.CountsForRead
+		return a.ID == b.ID && sameState && sameQuorums
+	})
 }
 
 // copyPlacement copies everything that does not depend on heartbeats.
@@ -135,17 +143,27 @@ func (r *Ring) copyPlacement(old *Ring) {
 
 // sameRings reports whether every instance ring, and its health, is unchanged.
 func (u reuse) sameRings(s *Snapshot) bool {
-	return u.previous != nil && u.previous.contents != nil && u.previous.contents.options.sameSettings(&s.contents.options) &&
-		slices.EqualFunc(s.Rings, u.previous.Rings, func(a, b Ring) bool {
-			// A ring that was copied shares the zones of the previous one.
-			return a.Key == b.Key && len(a.Zones) == len(b.Zones) && (len(a.Zones) == 0 || &a.Zones[0] == &b.Zones[0])
-		})
+	if u.previous == nil || u.previous.contents == nil {
+		return false
+	}
+	isCopy := func(a, b Ring) bool {
+		if a.Key != b.Key || len(a.Zones) != len(b.Zones) {
+			return false
+		}
+		// A ring that was copied shares the zones of the previous one.
+		return len(a.Zones) == 0 || &a.Zones[0] == &b.Zones[0]
+	}
+	return u.previous.contents.options.sameSettings(&s.contents.options) &&
+		slices.EqualFunc(s.Rings, u.previous.Rings, isCopy)
 }
 
 // sameSettings reports whether two options give the same judgement at the same time.
 func (o *Options) sameSettings(p *Options) bool {
-	return o.Product == p.Product && o.HeartbeatTimeout == p.HeartbeatTimeout && o.ReplicationFactor == p.ReplicationFactor &&
-		reflect.DeepEqual(o.ZoneAware, p.ZoneAware) && reflect.DeepEqual(o.Profiles, p.Profiles) && reflect.DeepEqual(o.Config, p.Config)
+	samePlacement := o.ReplicationFactor == p.ReplicationFactor && reflect.DeepEqual(o.ZoneAware, p.ZoneAware)
+	if o.Product != p.Product || o.HeartbeatTimeout != p.HeartbeatTimeout || !samePlacement {
+		return false
+	}
+	return reflect.DeepEqual(o.Profiles, p.Profiles) && reflect.DeepEqual(o.Config, p.Config)
 }
 
 // partitions copies an unchanged partition ring from the previous snapshot, to be judged again. All instance rings must
@@ -155,7 +173,10 @@ func (u reuse) partitions(s *Snapshot, r *PartitionRing) bool {
 		return false
 	}
 	old, ok := u.previous.PartitionRing(r.Key)
-	if !ok || old.Deleted != r.Deleted || old.Product != r.Product || old.Unused != r.Unused {
+	if !ok {
+		return false
+	}
+	if old.Deleted != r.Deleted || old.Product != r.Product || old.Unused != r.Unused {
 		return false
 	}
 	name := r.Name

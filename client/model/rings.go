@@ -27,16 +27,19 @@ func (s *Snapshot) fillRings(keys []string, nodes *nodeIndex, reuse reuse) {
 	}
 	for i := range s.Rings {
 		r := &s.Rings[i]
-		r.Name, r.Product = short[r.Key], ringkeys.Product(r.Key, likely)
+		r.Name = short[r.Key]
+		r.Product = ringkeys.Product(r.Key, likely)
 		r.described = specOf(r.Product, r.Key)
 		r.knownProduct = known
-		r.Store, r.Unused = probes.Stores[r.Key], unused(r.Key, r.Product)
+		r.Store = probes.Stores[r.Key]
+		r.Unused = unused(r.Key, r.Product)
 		s.fillRing(r, c.rings[r.Key], c.settings(r.Key, r.Name, r.Product, known, reuse), nodes, reuse)
 	}
 	steady := reuse.sameRings(s)
 	for i := range s.PartitionRings {
 		r := &s.PartitionRings[i]
-		r.Name, r.Product = short[r.Key], ringkeys.Product(r.Key, likely)
+		r.Name = short[r.Key]
+		r.Product = ringkeys.Product(r.Key, likely)
 		r.Unused = unused(r.Key, r.Product)
 		if !steady || !reuse.partitions(s, r) {
 			s.fillPartitions(r, c.partitions[r.Key], c.settings(r.Key, r.Name, r.Product, known, reuse))
@@ -59,7 +62,9 @@ func (s *Snapshot) fillRing(r *Ring, d *ring.Desc, p ringSettings, nodes *nodeIn
 	if old != nil && len(old.Instances) > 0 {
 		r.Instances = make([]Instance, 0, len(old.Instances))
 	}
-	r.Kind, r.Stateless, r.reported = p.Kind, !p.Kind.hasReplicas(), p.reported
+	r.Kind = p.Kind
+	r.Stateless = !p.Kind.hasReplicas()
+	r.reported = p.reported
 	judge := instanceJudge{options: &s.contents.options, ring: r, nodes: nodes, processes: s.Probes().Index(r.Key),
 		calls: s.Probes().callsTo(r), gossiped: r.Store == "", timeout: p.HeartbeatTimeout}
 	if !p.timeoutFrom.Known() {
@@ -89,7 +94,9 @@ func (s *Snapshot) fillRing(r *Ring, d *ring.Desc, p ringSettings, nodes *nodeIn
 		}
 	}
 	r.fillSettings(p)
-	r.possible, r.strategy, r.electors = s.possibleSettings(r), r.strategies(r.ReplicationFactor)[0], max(p.Electors, 1)
+	r.possible = s.possibleSettings(r)
+	r.strategy = r.strategies(r.ReplicationFactor)[0]
+	r.electors = max(p.Electors, 1)
 	cfg := ring.Config{ReplicationFactor: r.ReplicationFactor, ZoneAwareness: r.ZoneAware,
 		HeartbeatTimeout: p.HeartbeatTimeout, ExcludedZones: r.reported.excluded, Strategy: r.strategy}
 	s.contents.configs[r.Key] = cfg

@@ -59,7 +59,9 @@ type failure struct {
 
 // same reports whether two scenarios of a ring fail in the same way, if not for the same keys.
 func (f *failure) same(other failure) bool {
-	if f.quorum != nil && other.quorum != nil && f.quorum.Tenant == "" && other.quorum.Tenant != "" {
+	ofAllTenants := f.quorum != nil && f.quorum.Tenant == ""
+	otherIsOfShard := other.quorum != nil && other.quorum.Tenant != ""
+	if ofAllTenants && otherIsOfShard {
 		return false // the failure of one shard does not excuse that of all tenants
 	}
 	return f.code == other.code && f.partition == other.partition
@@ -206,7 +208,8 @@ func (c *scenario) owners(r *PartitionRing, p *Partition) (writes, reads ownerCo
 	}
 	// A majority acknowledges each write, so any half of the owners has all of them together.
 	n := len(p.Owners)
-	if p.State != "INACTIVE" && (r.writesToOwners || (c.cautious && r.mayWriteToOwners)) {
+	writesToOwners := r.writesToOwners || (c.cautious && r.mayWriteToOwners)
+	if p.State != "INACTIVE" && writesToOwners {
 		writes.need = ring.Quorum.Need(n, n, false)
 	}
 	reads.need = 1
@@ -219,8 +222,13 @@ func (c *scenario) owners(r *PartitionRing, p *Partition) (writes, reads ownerCo
 // readable reports whether an owner serves queries.
 func (c *scenario) readable(o Owner) bool {
 	state, known := ring.ParseState(o.State)
-	return known && o.Health != NoInstance && !c.down[o.Instance] && ring.Read.Accepts(state) &&
-		c.ring.readsIn(o.State) && (state == ring.Active || !c.cautious)
+	if !known || o.Health == NoInstance || c.down[o.Instance] {
+		return false
+	}
+	if c.cautious && state != ring.Active {
+		return false
+	}
+	return ring.Read.Accepts(state) && c.ring.readsIn(o.State)
 }
 
 // spoils reports whether an owner fails the queries of a zone: it is down, but queriers still call it, because its
@@ -243,10 +251,16 @@ func (c *scenario) skips(r *PartitionRing, p *Partition) bool {
 	}
 	mayHaveData := func(o Owner) bool {
 		i, ok := c.ring.Instance(o.Instance)
-		return ok && i.serves && (i.process == nil || i.process.Report == nil || i.process.Report.NotUploaded > 0)
+		if !ok || !i.serves {
+			return false
+		}
+		return i.process == nil || i.process.Report == nil || i.process.Report.NotUploaded > 0
 	}
-	return time.Duration(p.Age) >= r.Window() &&
-		(!c.cautious || !r.native || !slices.ContainsFunc(p.Owners, mayHaveData))
+	if time.Duration(p.Age) < r.Window() {
+		return false
+	}
+	awaitsUploads := c.cautious && r.native && slices.ContainsFunc(p.Owners, mayHaveData)
+	return !awaitsUploads
 }
 
 // missingCopies returns the failure of queries that keep their quorum but miss data, because too many ingesters with a

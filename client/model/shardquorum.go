@@ -30,7 +30,9 @@ func (c *scenario) withShards(whole *Quorum, failed []string) *Quorum {
 	}
 	small := func(size int) bool { return size > 0 && size < cfg.ReplicationFactor }
 	for _, tenant := range slices.Sorted(maps.Keys(sizes.ByTenant)) {
-		if size := sizes.ByTenant[tenant]; small(size) || (size > 0 && len(c.refusing) > 0 && len(failed) > 1) {
+		size := sizes.ByTenant[tenant]
+		mayShareKeys := size > 0 && len(c.refusing) > 0 && len(failed) > 1
+		if small(size) || mayShareKeys {
 			judge(tenant, c.placed.ShuffleShard(Raw(tenant), size))
 		}
 	}

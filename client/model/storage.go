@@ -73,7 +73,8 @@ func (s *Snapshot) uploadGap(r *Ring, h *Hypothesis) []Reason {
 func (s *Snapshot) storageOf(r *Ring) *product.Storage {
 	own := r.known().OwnRing(r.Key)
 	builtElsewhere := func(p PartitionRing) bool {
-		return p.InstanceRing == r.Key && !p.Unused && !p.writesToOwners && r.known().Partitions(p.Key).BlockBuilders
+		isUsedByRing := p.InstanceRing == r.Key && !p.Unused
+		return isUsedByRing && !p.writesToOwners && r.known().Partitions(p.Key).BlockBuilders
 	}
 	if own == nil || r.Unused || slices.ContainsFunc(s.PartitionRings, builtElsewhere) {
 		return nil
@@ -83,7 +84,8 @@ func (s *Snapshot) storageOf(r *Ring) *product.Storage {
 
 // flushesItself reports whether a setting or a preStop hook uploads the data at shutdown. pod may be nil.
 func flushesItself(storage *product.Storage, config ServerConfig, pod *Pod) bool {
-	hooked := storage.Hook != nil && pod != nil && pod.Lifecycle != nil && storage.Hook.MatchString(pod.Lifecycle.PreStop)
+	hasLifecycle := pod != nil && pod.Lifecycle != nil
+	hooked := hasLifecycle && storage.Hook != nil && storage.Hook.MatchString(pod.Lifecycle.PreStop)
 	return hooked || slices.ContainsFunc(storage.Flushes, func(c product.Condition) bool { return c.Shown(config) })
 }
 
@@ -105,12 +107,18 @@ func (s *Snapshot) DiskEndsWith(name string, final bool) bool {
 		for k := range r.Instances {
 			i := &r.Instances[k]
 			own := i.Pod != nil && i.Pod.Name == name
-			served = served || (own && !i.Drained() && i.Heartbeat.After(created))
+			if own && !i.Drained() && i.Heartbeat.After(created) {
+				served = true
+			}
 			if i.process != nil && (own || config == nil) {
 				config = i.process.Config
 			}
 		}
-		if storage := s.storageOf(r); served && storage != nil && (final || !pod.Mounts.keeps(config.Text(storage.Folder))) {
+		storage := s.storageOf(r)
+		if !served || storage == nil {
+			continue
+		}
+		if final || !pod.Mounts.keeps(config.Text(storage.Folder)) {
 			return true
 		}
 	}
@@ -130,7 +138,9 @@ func (s *Snapshot) returningEmpty(r *Ring, ids []string, uploads bool) (*product
 		other = cmp.Or(other, r.Instances[n].process)
 	}
 	return storage, r.idsWhere(func(i *Instance) bool {
-		if (len(ids) > 0 && !slices.Contains(ids, i.ID)) || i.Pod == nil || i.Pod.Mounts == nil || i.Drained() {
+		isSelected := len(ids) == 0 || slices.Contains(ids, i.ID)
+		knowsMounts := i.Pod != nil && i.Pod.Mounts != nil
+		if !isSelected || !knowsMounts || i.Drained() {
 			return false
 		}
 		if i.process == nil && (other == nil || i.Health == Unhealthy) {
@@ -138,8 +148,8 @@ func (s *Snapshot) returningEmpty(r *Ring, ids []string, uploads bool) (*product
 		}
 		config := cmp.Or(i.process, other).Config
 		_, shown := storage.Flushes[0].Holds(config)
-		flushes := flushesItself(storage, config, i.Pod)
-		flushes = flushes || (i.process != nil && i.process.Report != nil && i.process.Report.FlushRequested)
+		isFlushRequested := i.process != nil && i.process.Report != nil && i.process.Report.FlushRequested
+		flushes := isFlushRequested || flushesItself(storage, config, i.Pod)
 		return shown && flushes == uploads && !i.Pod.Mounts.keeps(config.Text(storage.Folder))
 	})
 }

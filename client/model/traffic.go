@@ -149,11 +149,13 @@ func (p *Probes) queryProblems() (out []Reason) {
 	for _, from := range p.Processes {
 		reason := Reason{Verdict: Critical, Instances: []string{from.DisplayName()}}
 		if from.Report != nil && from.Report.LostSpans != "" {
-			reason.Code, reason.Text = ReasonSpansLost, from.DisplayName()+": "+Printable(from.Report.LostSpans)
+			reason.Code = ReasonSpansLost
+			reason.Text = from.DisplayName() + ": " + Printable(from.Report.LostSpans)
 			out = append(out, reason)
 		}
 		if from.Queries != nil && fails(*from.Queries, failingQueries) {
-			reason.Code, reason.Text = ReasonQueriesFail, describeOutcomes(*from.Queries, "queries", from)
+			reason.Code = ReasonQueriesFail
+			reason.Text = describeOutcomes(*from.Queries, "queries", from)
 			out = append(out, reason)
 		}
 	}

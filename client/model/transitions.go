@@ -77,7 +77,8 @@ func (r *Ring) mayStayInactive(ids []string) []string {
 	})
 	others := len(responded) == 0 || len(inactive) > 0
 	return r.idsWhere(func(i *Instance) bool {
-		return slices.Contains(ids, i.ID) && ((i.process == nil && others) || slices.Contains(inactive, i.ID))
+		mayStay := (i.process == nil && others) || slices.Contains(inactive, i.ID)
+		return mayStay && slices.Contains(ids, i.ID)
 	})
 }
 
@@ -148,8 +149,11 @@ func (s *Snapshot) RestartsByZone(r *Ring) bool {
 
 // extensionFact describes whether writes are extended where that can decide: in a zone-aware ring of ingesters.
 func (s *Snapshot) extensionFact(r *Ring) []Fact {
-	if !s.Probed() || len(r.ingesters().Strategies) == 0 || !r.ZoneAware || r.known().Native ||
-		slices.Contains(r.reported.writers, ring.ZoneMajority) {
+	if !s.Probed() || !r.ZoneAware {
+		return nil
+	}
+	mayExtend := len(r.ingesters().Strategies) > 0 && !r.known().Native
+	if !mayExtend || slices.Contains(r.reported.writers, ring.ZoneMajority) {
 		return nil
 	}
 	f := Fact{Ring: r.Name, Name: "extended writes", Source: SourceCluster}

@@ -62,7 +62,8 @@ type PodBookmark struct {
 // planUpload chooses the best evidence that a product offers for a stop. pod may be nil.
 func planUpload(h *Handover, exit *product.Exit, pod *Pod) Upload {
 	described := product.Named(h.Product)
-	drained := h.BecomesReadOnly() || (h.Final && h.Partitions != "" && !described.Native)
+	drainsPartition := h.Final && h.Partitions != "" && !described.Native
+	drained := h.BecomesReadOnly() || drainsPartition
 	// A process that has shut down is not ready, so a liveness probe restarts it. That rules out a long wait for its
 	// index, and is not worth the risk if the process uploads at its signal anyway.
 	probed := pod != nil && pod.Lifecycle != nil && pod.Lifecycle.Liveness > 0

@@ -47,7 +47,10 @@ func (c *scenario) hopeful() *scenario {
 // with all settings that the cluster may have, and although the instances of unknown health serve.
 func (s *Snapshot) fillQuorums(r *Ring, placed *ring.Ring) {
 	c := s.present(r, placed)
-	r.Write, r.Read, r.Elected, r.failures = c.quorum(ring.Write), c.quorum(ring.Read), c.elected(), nil
+	r.Write = c.quorum(ring.Write)
+	r.Read = c.quorum(ring.Read)
+	r.Elected = c.elected()
+	r.failures = nil
 	failures := c.ringFailures()
 	if len(failures) == 0 {
 		return
@@ -71,7 +74,8 @@ func (s *Snapshot) fillQuorums(r *Ring, placed *ring.Ring) {
 		}
 		switch {
 		case r.background() != "":
-			reason.Verdict, reason.Text = Warning, r.background()+": "+reason.Text
+			reason.Verdict = Warning
+			reason.Text = r.background() + ": " + reason.Text
 		case !isCertain:
 			reason.Verdict = Unknown
 		}
@@ -158,7 +162,8 @@ func (r *Ring) judgeHealth(ps *problems) {
 // missingPartitions returns the name of the partition ring that the instances of a ring own, if the view lacks it. Its
 // store can differ from that of the instances, and without it nothing is known about their data.
 func (s *Snapshot) missingPartitions(r *Ring) string {
-	if !s.Probed() || r.Kind != KindStateless || !r.spec().TakesWrites || len(r.Instances) == 0 {
+	mayOwnPartitions := r.Kind == KindStateless && r.spec().TakesWrites
+	if !s.Probed() || !mayOwnPartitions || len(r.Instances) == 0 {
 		return ""
 	}
 	expected := r.known().PartitionsOf(r.spec())

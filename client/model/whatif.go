@@ -97,11 +97,17 @@ func (s *Snapshot) Simulate(w WhatIf) (*Simulation, error) {
 	after := s.rearranged(r, before.Down(lose...), &h)
 	sim := &Simulation{Ring: r.Name, Key: r.Key, Before: s.outcome(before), After: s.outcome(after),
 		OK: j.OK(), Reasons: j.Reasons, Limits: j.Limits}
-	sim.Before.Write, sim.Before.Read, sim.After.Write, sim.After.Read = r.Write, r.Read, j.Write, j.Read
+	sim.Before.Write = r.Write
+	sim.Before.Read = r.Read
+	sim.After.Write = j.Write
+	sim.After.Read = j.Read
 	heldBefore := holdingsOf(r.placing(before))
 	heldAfter := holdingsOf(r.placing(after))
-	sim.Before.EffectiveSpread, sim.After.EffectiveSpread = heldBefore.spread, heldAfter.spread
-	if before.TokenCount() > 0 && (len(w.Remove) > 0 || w.Add > 0 || w.ReplicationFactor > 0 || w.Tokens > 0) {
+	sim.Before.EffectiveSpread = heldBefore.spread
+	sim.After.EffectiveSpread = heldAfter.spread
+	changesInstances := len(w.Remove) > 0 || w.Add > 0
+	changesPlacement := w.ReplicationFactor > 0 || w.Tokens > 0
+	if before.TokenCount() > 0 && (changesInstances || changesPlacement) {
 		sim.Moved = ring.MovedKeys(before.Writable(), after.Writable()).Replicas * 100
 		sim.Loads = loads(before, after)
 		for n := range sim.Loads {
@@ -133,7 +139,8 @@ func (s *Snapshot) lostPartitions(reasons []Reason) (out []LostPartition) {
 
 // LostIn reports whether a quorum is lost after a change.
 func (q *Quorum) LostIn(after *Quorum) bool {
-	return q != nil && q.OK && (after == nil || !after.OK)
+	wasHeld := q != nil && q.OK
+	return wasHeld && (after == nil || !after.OK)
 }
 
 // ServingRing returns the ring for lookups and quorums. Instances that cannot serve count as failed, even if their
@@ -193,7 +200,9 @@ func tokensPerInstance(r *Ring) int {
 	for i := range r.Instances {
 		n := r.Instances[i].Tokens
 		count[n]++
-		if n > 0 && (count[n] > count[best] || count[n] == count[best] && n > best || best == 0) {
+		winsTie := count[n] == count[best] && n > best
+		isBetter := best == 0 || count[n] > count[best] || winsTie
+		if n > 0 && isBetter {
 			best = n
 		}
 	}

@@ -116,7 +116,8 @@ type Guard struct {
 // New returns a guard. It does not connect.
 func New(cfg Config) *Guard {
 	g := &Guard{cfg: cfg, granting: make(chan struct{}, 1), woken: make(chan struct{}, 1), record: newRecorder(cfg)}
-	g.pods.read, g.rings.read = g.readPods, g.readRings
+	g.pods.read = g.readPods
+	g.rings.read = g.readRings
 	return g
 }
 

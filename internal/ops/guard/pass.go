@@ -14,7 +14,8 @@ import (
 // pass runs the procedure once for a pod, and returns its last step with the judgement, if it has come to one. A
 // request that is not binding changes nothing, and ends with the judgement.
 func (g *Guard) pass(ctx context.Context, s *scene, u *unit, req request) (step stop.Step, d Decision, err error) {
-	req.pod, req.absent = u.pod, s.absent()
+	req.pod = u.pod
+	req.absent = s.absent()
 	store := func(before, after []model.Handover) error { return g.store(ctx, before, after) }
 	if !req.binding {
 		store = nil
@@ -123,6 +124,7 @@ func (g *Guard) noteDeparture(ctx context.Context, id string) error {
 		departed := map[string]time.Time{}
 		maps.Copy(departed, stored.Departed)
 		maps.DeleteFunc(departed, func(_ string, at time.Time) bool { return time.Since(at) > 24*time.Hour })
-		departed[id], stored.Departed = time.Now().UTC(), departed
+		departed[id] = time.Now().UTC()
+		stored.Departed = departed
 	})
 }

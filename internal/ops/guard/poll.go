@@ -97,7 +97,8 @@ func (g *Guard) poll(ctx context.Context) (*scene, error) {
 	}
 	if err != nil {
 		return nil, errors.Join(err, g.heartbeat(ctx, func(stored *model.Guard) {
-			stored.Ends, stored.Waits = time.Time{}, stop.FirstLine(err)
+			stored.Ends = time.Time{}
+			stored.Waits = stop.FirstLine(err)
 		}))
 	}
 	var errs []error

@@ -202,7 +202,8 @@ func (s *scene) unattended(u *unit) string {
 // failsToStart describes the successor of a pod if that is not expected to serve soon.
 func (s *scene) failsToStart(u *unit) string {
 	next := s.views[0].Pod(u.Name)
-	if u.Process != stop.Gone || next == nil || next.Lifecycle == nil || s.pods[u.Name].Name == "" {
+	hasSuccessor := next != nil && next.Lifecycle != nil
+	if u.Process != stop.Gone || !hasSuccessor || s.pods[u.Name].Name == "" {
 		return ""
 	}
 	if strings.HasSuffix(next.Status, "BackOff") || s.at.Sub(next.Lifecycle.Created) > slowStart {
@@ -214,7 +215,11 @@ func (s *scene) failsToStart(u *unit) string {
 // tooFew returns the reason why a whole ring cannot do without the instances that leave; "" if it can.
 func (s *scene) tooFew(u *unit, leaving []string) string {
 	for _, h := range u.Plan {
-		if r, ok := s.views[0].Ring(h.Ring); ok && h.Partitions == "" && !r.Unused && r.HealthyCount == len(r.Instances) {
+		r, ok := s.views[0].Ring(h.Ring)
+		if !ok || h.Partitions != "" || r.Unused {
+			continue
+		}
+		if r.HealthyCount == len(r.Instances) {
 			j := s.views[0].Judge(r, model.Hypothesis{ReadOnly: leaving})
 			if reasons := slices.Concat(j.Reasons, j.Limits); len(reasons) > 0 {
 				return reasons[0].String()

@@ -147,7 +147,8 @@ func (s *scene) ownSets() map[string]bool {
 			return p.Product != "" && (p.Name == pod.Name || hasItsAddress)
 		}
 		if s.ids[pod.Name] || slices.ContainsFunc(s.views[0].Probes().Processes, runs) {
-			own[pod.Set], kinds[kindOf(pod)] = true, true
+			own[pod.Set] = true
+			kinds[kindOf(pod)] = true
 		}
 	}
 	for _, pod := range s.pods {

@@ -118,7 +118,8 @@ func (m *batchMemo) add(tenantID string, batches map[uint64]checkedBatch, now ti
 			m.tenants[tenantID] = map[uint64]checkedBatch{}
 		}
 		b.at = now
-		m.tenants[tenantID][place], m.bytes = b, m.bytes+grows
+		m.tenants[tenantID][place] = b
+		m.bytes = m.bytes + grows
 	}
 }
 

@@ -40,7 +40,9 @@ func (s *session) runJobs(ctx context.Context, plan *jobPlan, m *merger, querier
 				return err
 			}
 		case <-ticker.C:
-			if m.completed > sent && m.sum != nil && (!plan.byID || m.req.Search == nil) {
+			hasNews := m.completed > sent && m.sum != nil
+			searchesByID := plan.byID && m.req.Search != nil
+			if hasNews && !searchesByID {
 				began := time.Now()
 				if err := s.onPartial(plan.result(m)); err != nil {
 					return err
@@ -72,9 +74,11 @@ type dispatcher struct {
 }
 
 func (d *dispatcher) start(ctx context.Context) {
-	for ; d.next < len(d.plan.jobs) && d.running < d.width; d.next, d.running = d.next+1, d.running+1 {
+	for d.next < len(d.plan.jobs) && d.running < d.width {
 		i := d.next
-		job := &d.m.jobs[d.next]
+		d.next++
+		d.running++
+		job := &d.m.jobs[i]
 		job.memory = d.s.results.Part()
 		ctx, cancel := context.WithCancel(budget.NewContext(ctx, job.memory))
 		d.cancels = append(d.cancels, cancel)

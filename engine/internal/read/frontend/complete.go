@@ -52,7 +52,9 @@ func (w timeRange) mayCut(traces []search.Trace) bool {
 		if !t.HasRoot {
 			t.Start -= int64(search.Margin)
 		}
-		return (w.start != 0 && t.Start < w.start) || (w.end != 0 && t.End > w.end)
+		beginsEarlier := w.start != 0 && t.Start < w.start
+		endsLater := w.end != 0 && t.End > w.end
+		return beginsEarlier || endsLater
 	})
 }
 
@@ -98,7 +100,8 @@ func (s *session) completeBatch(req query.Request, w timeRange, found *result, t
 			t.Unsure = true
 		case spanCount(&whole) > spanCount(t):
 			whole.Sets = t.Sets
-			*t, grown[t.ID] = whole, t
+			*t = whole
+			grown[t.ID] = t
 		}
 	}
 	if len(grown) == 0 {

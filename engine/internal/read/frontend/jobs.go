@@ -82,7 +82,8 @@ func (s *session) plan(req query.Request, w timeRange, queriers []string, late l
 	}
 	listed := withoutBlocks(p.list(f.blocks, req.Tenant), s.skippedFar)
 	blocks := s.selectBlocks(&req, listed, &p)
-	p.blocks, p.blockBytes = len(blocks), sizeOf(blocks)
+	p.blocks = len(blocks)
+	p.blockBytes = sizeOf(blocks)
 
 	cached := f.cfg.CachedJobs && req.TraceID == nil && len(blocks) > 0
 	blocksApart := cached || s.onPartial != nil                           // from the job for the replicas
@@ -121,16 +122,18 @@ func (s *session) plan(req query.Request, w timeRange, queriers []string, late l
 		p.continuation.asked = w
 		first.Open = p.continuation.check(f, p.window, late.continued)
 	}
+	countsSpans := req.Metrics != nil && !req.WholeTraces
+	hasCachedBlocks := cached && len(blocks) > 0
 	switch { // each case gives every block one reader (2)
 	case p.continuation != nil && late.continued: // the other jobs depend on the response of the first
 		p.byID = true
-	case summaries != nil && req.Metrics != nil && severalPlaces && !req.WholeTraces: // invariant 4
+	case summaries != nil && countsSpans && severalPlaces: // invariant 4
 		p.jobs, p.byID = divideCounting(req, recent, [][]Block{blocks})
 		p.jobs[0].Summaries = summaries
 	case summaries != nil:
 		first.Blocks = blockIDs(blocks)
 		first.Summaries = summaries
-	case req.WholeTraces && (n > 1 || (cached && len(blocks) > 0)): // invariant 5
+	case req.WholeTraces && (n > 1 || hasCachedBlocks): // invariant 5
 		p.jobs = divideByID(req, blocks, n)
 		p.byID = true
 	case req.WholeTraces || !severalPlaces: // one place sees all copies and all parts

@@ -118,7 +118,8 @@ func appendString[T string | []byte](b []byte, s T) []byte {
 	from := 0
 	for i < len(s) {
 		c := s[i]
-		if c >= 0x20 && c != '"' && c != '\\' && c < utf8.RuneSelf {
+		isPrintableASCII := c >= 0x20 && c < utf8.RuneSelf
+		if isPrintableASCII && c != '"' && c != '\\' {
 			i++
 			continue
 		}

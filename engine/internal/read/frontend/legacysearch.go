@@ -113,7 +113,9 @@ func (t tag) condition() string {
 		}
 	}
 	attr := "." + strconv.Quote(t.key)
-	if _, err := strconv.ParseFloat(t.value, 64); err == nil && !strings.ContainsAny(t.value, "xXpPnNiI_eE+") || t.value == "true" || t.value == "false" {
+	_, err := strconv.ParseFloat(t.value, 64)
+	isDecimal := err == nil && !strings.ContainsAny(t.value, "xXpPnNiI_eE+")
+	if isDecimal || t.value == "true" || t.value == "false" {
 		return "(" + attr + contains + " || " + attr + " = " + t.value + ")"
 	}
 	return attr + contains

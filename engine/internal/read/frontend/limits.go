@@ -37,7 +37,8 @@ func (f *Frontend) limitsOf(tenants []string) readLimits {
 			r.search = ownSearch
 			r.metrics = ownMetrics
 		}
-		r.search, r.metrics = r.search.stricter(ownSearch), r.metrics.stricter(ownMetrics)
+		r.search = r.search.stricter(ownSearch)
+		r.metrics = r.metrics.stricter(ownMetrics)
 		r.tenantMetrics = r.tenantMetrics.stricter(rangeLimit{l.Read.MaxMetricsDuration.Std(), ownMetrics.key})
 		if f.cfg.MaxSearchIsChosen || l.Read.MaxSearchDuration != 0 {
 			r.chosenSearch = r.chosenSearch.stricter(ownSearch)
@@ -99,5 +100,6 @@ func (f *Frontend) limitTagBlocks(req *query.Request, blocks []Block) (kept []Bl
 // limitsTagBlocks reports whether a request is for tags, and may not read so many blocks.
 func (f *Frontend) limitsTagBlocks(req *query.Request, blocks int) bool {
 	limit := f.cfg.Limits(req.Tenant).Read.MaxBlocksPerTagValuesQuery
-	return (req.Tags != nil || req.TagValues != nil) && limit > 0 && blocks > limit
+	isForTags := req.Tags != nil || req.TagValues != nil
+	return isForTags && limit > 0 && blocks > limit
 }

@@ -44,7 +44,8 @@ func (p *params) tracePart(prunes bool) tracePart {
 			p.fail(err)
 		}
 	}
-	s.Prunes = p.boolean("span_pruning") || (prunes && p.Get("span_pruning") == "" && p.Get("part") == "")
+	prunesByDefault := prunes && p.Get("span_pruning") == "" && p.Get("part") == ""
+	s.Prunes = p.boolean("span_pruning") || prunesByDefault
 	if s.Prunes {
 		s.GroupBy = strings.FieldsFunc(p.Get("span_pruning_group_by"), func(r rune) bool { return r == ',' || r == ' ' })
 		s.MinSpans = p.integer("span_pruning_min_spans", defaultPrunedSpans, 2, math.MaxInt32)

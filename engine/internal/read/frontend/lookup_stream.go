@@ -112,7 +112,8 @@ func (s *session) reduceInPlace(id trace.ID, w timeRange, part tracePart) (*resu
 		found = append(found, some...)
 	}
 	// A node of the previous release returns no part.
-	if len(found) != 1 || found[0].Part == nil || found[0].Unsure || part.staysWhole(found[0].Part) {
+	hasOnePart := len(found) == 1 && found[0].Part != nil
+	if !hasOnePart || found[0].Unsure || part.staysWhole(found[0].Part) {
 		return nil, reduction{}, errTraceTooLarge
 	}
 	otlp, err := separateSharedIDs(found[0].Part.OTLP)

@@ -98,7 +98,8 @@ func (s *session) queryMetrics(req metrics.Request, w timeRange, onPartial func(
 		req.Exemplars = metrics.MaxExemplars
 	}
 	limits := s.f.cfg.Results
-	req.Exemplars, req.MaxSeries = min(req.Exemplars, limits.MaxExemplars), stricter(req.MaxSeries, limits.MaxSeries)
+	req.Exemplars = min(req.Exemplars, limits.MaxExemplars)
+	req.MaxSeries = stricter(req.MaxSeries, limits.MaxSeries)
 	plan, err := metrics.Prepare(req)
 	if err := cmp.Or(s.checkMetricsRange(plan, w), err); err != nil {
 		return nil, err
@@ -118,7 +119,8 @@ func (s *session) queryMetrics(req metrics.Request, w timeRange, onPartial func(
 	}
 	w.start, w.end = plan.Range()
 	countsWholeSteps := !req.Instant && !plan.Compares()
-	if s.f.cfg.CachedJobs && countsWholeSteps && req.Step > 0 && (w.end-w.start)/req.Step <= metrics.MaxIntervals {
+	hasFewSteps := req.Step > 0 && (w.end-w.start)/req.Step <= metrics.MaxIntervals
+	if s.f.cfg.CachedJobs && countsWholeSteps && hasFewSteps {
 		req.Start = w.start + req.Step
 		req.End = w.end // ranges with the same steps have the same jobs
 	}

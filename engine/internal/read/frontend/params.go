@@ -55,7 +55,9 @@ func (p *params) seconds() timeRange {
 	end := p.Get("end")
 	s, err1 := strconv.ParseInt(cmp.Or(start, "0"), 10, 64)
 	e, err2 := strconv.ParseInt(cmp.Or(end, "0"), 10, 64)
-	if err1 != nil || err2 != nil || s < 0 || e < 0 || s > lastSecond || e > lastSecond {
+	isValidStart := err1 == nil && s >= 0 && s <= lastSecond
+	isValidEnd := err2 == nil && e >= 0 && e <= lastSecond
+	if !isValidStart || !isValidEnd {
 		p.fail(badRequest("start=%q end=%q: want Unix seconds", start, end))
 		return timeRange{}
 	}

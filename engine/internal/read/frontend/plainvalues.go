@@ -47,7 +47,8 @@ func shortName(name string) string {
 }
 
 func isPlain(v *trace.Value) bool {
-	return v.Kind == trace.KindString || v.Kind == trace.KindInt || v.Kind == trace.KindDouble || v.Kind == trace.KindBool
+	isNumber := v.Kind == trace.KindInt || v.Kind == trace.KindDouble
+	return isNumber || v.Kind == trace.KindString || v.Kind == trace.KindBool
 }
 
 // appendAsJSON appends a value as ordinary JSON, without the names of its types. The receivers have checked the

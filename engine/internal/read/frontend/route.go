@@ -92,7 +92,9 @@ func withoutRange(req query.Request) query.Request {
 
 // querierOf returns the querier that should run job i, or "" for any. The queriers are sorted.
 func (p *jobPlan) querierOf(i int, queriers []string) string {
-	switch blocks, shares := p.jobs[i].Blocks, len(p.jobs)-1-p.unshared; {
+	blocks := p.jobs[i].Blocks
+	shares := len(p.jobs) - 1 - p.unshared
+	switch {
 	case len(blocks) == 0:
 		return ""
 	case p.byID && i <= shares:
@@ -124,7 +126,9 @@ func (f *Frontend) runOnAny(
 	ctx context.Context, queriers []string, preferred string, job *query.Job,
 ) (*query.Response, error) {
 	queriers = slices.Clone(queriers)
-	for suspect, mayLeave := "", true; ; {
+	suspect := ""
+	mayLeave := true
+	for {
 		addr := f.load.acquire(queriers, preferred)
 		response, err := f.runOn(ctx, addr, job, mayLeave && len(queriers) > 1)
 		f.load.release(addr)

@@ -88,7 +88,8 @@ func forTenant(req query.Request, tenantID string) query.Request {
 	}
 	if req.Metrics != nil {
 		metrics := *req.Metrics
-		metrics.Tenant, req.Metrics = tenantID, &metrics
+		metrics.Tenant = tenantID
+		req.Metrics = &metrics
 	}
 	return req
 }
@@ -127,7 +128,8 @@ func (s *session) runRound(req query.Request, w timeRange, late lateness) (*resu
 	case err != nil:
 		return nil, err
 	}
-	if req.TraceID != nil && plan.blocks > 0 && (m.failure != nil || len(m.sum.Missing) > 0) {
+	looksUpBlocks := req.TraceID != nil && plan.blocks > 0
+	if looksUpBlocks && (m.failure != nil || len(m.sum.Missing) > 0) {
 		if err := s.f.addLocalBlocks(s.ctx, queriers, m); err != nil {
 			return nil, err
 		}

@@ -71,7 +71,9 @@ func (s *session) admit(orgID string, handle func(*session) error) (err error) {
 		return errBusy
 	}
 	ctx, memory := f.cfg.Memory.Begin(s.ctx, s.tenants...)
-	s.ctx, s.limits, s.results = ctx, f.limitsOf(s.tenants), memory.Part()
+	s.ctx = ctx
+	s.limits = f.limitsOf(s.tenants)
+	s.results = memory.Part()
 	defer s.release(func() {
 		memory.Release()
 		f.outstanding.release(s.tenants)

@@ -83,7 +83,9 @@ func (t *spanTree) separate() {
 	used := map[uint64]bool{0: true}
 	for i := range t.spans {
 		s := &t.spans[i]
-		byStart[i], used[s.id], used[s.parent] = s, true, true
+		byStart[i] = s
+		used[s.id] = true
+		used[s.parent] = true
 	}
 	slices.SortStableFunc(byStart, func(a, b *treeSpan) int { return cmp.Compare(a.start, b.start) })
 	parents := parentsOf(byStart)
@@ -93,7 +95,9 @@ func (t *spanTree) separate() {
 			for used[next] {
 				next++
 			}
-			s.id, s.parent, used[next] = next, s.id, true
+			s.parent = s.id
+			s.id = next
+			used[next] = true
 		}
 	}
 	for i, p := range parents {
@@ -110,7 +114,9 @@ func parentsOf(spans []*treeSpan) []*treeSpan {
 	parentIDs := make([]uint64, n)
 	kinds := make([]uint8, n)
 	for i, s := range spans {
-		ids[i], parentIDs[i], kinds[i] = s.id, s.parent, uint8(min(uint32(s.kind), math.MaxUint8))
+		ids[i] = s.id
+		parentIDs[i] = s.parent
+		kinds[i] = uint8(min(uint32(s.kind), math.MaxUint8))
 	}
 	left := make([]int32, n)
 	right := make([]int32, n)

@@ -22,7 +22,8 @@ type SLO struct {
 }
 
 func (s SLO) isMet(took time.Duration, throughput float64) bool {
-	return s == SLO{} || took < s.Duration || (s.Throughput > 0 && throughput >= s.Throughput)
+	meetsThroughput := s.Throughput > 0 && throughput >= s.Throughput
+	return s == SLO{} || took < s.Duration || meetsThroughput
 }
 
 // tenantMetrics exports Tempo's counters of queries, with Tempo's meaning. It is safe for concurrent use.
@@ -85,7 +86,9 @@ func (m *tenantMetrics) count(tenants, op string, p *querytrack.Progress, err er
 	if slo.Throughput > 0 && err == nil {
 		c.throughput += throughput
 	}
-	if (err == nil && slo.isMet(p.Age, throughput)) || (err != nil && httpStatus(err) < 500) {
+	isInTime := err == nil && slo.isMet(p.Age, throughput)
+	isCallersFault := err != nil && httpStatus(err) < 500
+	if isInTime || isCallersFault {
 		c.withinSLO++
 	}
 }

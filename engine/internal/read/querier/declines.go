@@ -51,7 +51,10 @@ func newDecline(view uint64, tokens []ring.TokenRange) *decline {
 // covers reports whether the replica has declined a range of a ring. Declined tokens are ranges of the same ring or of
 // an earlier one, so the two ends usually tell. If they do not, the replica declines again.
 func (d *decline) covers(view uint64, keys ring.TokenRange) bool {
-	return d != nil && d.view == view && (d.has == nil || d.has(keys.First) || d.has(keys.Last))
+	if d == nil || d.view != view {
+		return false
+	}
+	return d.has == nil || d.has(keys.First) || d.has(keys.Last)
 }
 
 // declinedFor limits a querier's memory of a decline. Without that memory, each query would take two rounds for as

@@ -38,7 +38,8 @@ func (r *placed) settings(g *group) *query.Placement {
 		p.Receives = p.Receives || (r.at.InPartitions && r.at.Pushed)
 		return p
 	}
-	p.Factor, p.ZoneAware = r.at.Ingesters.PublishedFactor(), r.at.Ingesters.Config().ZoneAwareness
+	p.Factor = r.at.Ingesters.PublishedFactor()
+	p.ZoneAware = r.at.Ingesters.Config().ZoneAwareness
 	p.ShardSize = max(r.at.ShardSize, 0)
 	p.Receives = p.Receives || !r.at.InPartitions
 	return p

@@ -74,7 +74,10 @@ func (k ReplicaKey) compare(o ReplicaKey) int {
 
 // at returns the same request for the process of a ring entry.
 func (r Replica) at(i *ring.Instance) Replica {
-	r.ID, r.Addr, r.disk, r.mark = i.ID, i.Addr, i.Versions[ring.MarkDisk], ringapi.MarkOf(i)
+	r.ID = i.ID
+	r.Addr = i.Addr
+	r.disk = i.Versions[ring.MarkDisk]
+	r.mark = ringapi.MarkOf(i)
 	return r
 }
 

@@ -19,7 +19,8 @@ func (r *placed) planIngesters(p *Plan, q *query.Request, excluded Excluded, now
 		return
 	}
 	g := p.group(groupID{ring: ringapi.HeldByIngesters})
-	g.spread, g.isLocal = ringapi.SpreadIn(all), r.local(p, peer.RoleIngester, all, q)
+	g.spread = ringapi.SpreadIn(all)
+	g.isLocal = r.local(p, peer.RoleIngester, all, q)
 	replica := Replica{Role: peer.RoleIngester, ReadsRecentBlocks: true, View: all.OwnersHash(), group: g.groupID}
 	replica.Placement = r.settings(g)
 	if r.at.InPartitions { // live-stores count the recent blocks; ingesters may hold spans from before

@@ -196,7 +196,8 @@ func (g *merger) addAll(other *merger) {
 	defer g.mu.Unlock()
 	g.gaps = append(g.gaps, other.gaps...)
 	g.errs = append(g.errs, other.errs...)
-	g.own, g.late = append(g.own, other.own...), query.MergeTimes(g.late, other.late)
+	g.own = append(g.own, other.own...)
+	g.late = query.MergeTimes(g.late, other.late)
 	g.verdict.add(other.verdict)
 }
 

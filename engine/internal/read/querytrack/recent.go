@@ -45,7 +45,8 @@ func (r *recent) add(q *Query, progress *Progress, failed bool) {
 		f = &traceapi.QueryForm{Tenant: strings.Clone(q.Tenant), Kind: q.Kind, Form: strings.Clone(q.Form)}
 		p.forms[keyOf(f)] = f
 	}
-	f.Count, f.Last = f.Count+1, now.UTC()
+	f.Count = f.Count + 1
+	f.Last = now.UTC()
 	if q.isBlocked.Load() {
 		f.Blocked++
 	} else if failed {
@@ -53,8 +54,10 @@ func (r *recent) add(q *Query, progress *Progress, failed bool) {
 	}
 	f.Cost.Add(progress.Cost)
 	if took := progress.Age.Seconds(); took > f.Longest || f.Count == 1 {
-		f.Longest, f.Range = took, q.Range().Seconds()
-		f.Text, f.Caller = strings.Clone(Cut(q.Text)), cutCaller(q.Caller)
+		f.Longest = took
+		f.Range = q.Range().Seconds()
+		f.Text = strings.Clone(Cut(q.Text))
+		f.Caller = cutCaller(q.Caller)
 	}
 }
 

@@ -48,7 +48,8 @@ func (s Scope) has(tenants string) bool {
 // Start lists a query, and gives it its ID. The ID is random, so it is unique among all query-frontends.
 func (t *Tracker) Start(q *Query, d Description) {
 	const idBits = 48
-	q.Description, q.id = d, 1+rand.Uint64N(1<<idBits-1)
+	q.Description = d
+	q.id = 1 + rand.Uint64N(1<<idBits-1)
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.running == nil {

@@ -123,7 +123,8 @@ func sameValue(key string, a, b any) bool {
 	}
 	x, errA := json.Number(textA).Float64()
 	y, errB := json.Number(textB).Float64()
-	return errA == nil && errB == nil && amountKey.MatchString(key) && near(x, y, amountShare, 0)
+	areNumbers := errA == nil && errB == nil
+	return areNumbers && amountKey.MatchString(key) && near(x, y, amountShare, 0)
 }
 
 // requestID matches a long number or a hexadecimal ID in a name.

@@ -96,8 +96,11 @@ type Warning struct {
 func (t *tree) side() Side { return Side{t.id.String(), len(t.spans)} }
 
 func unpaired(n *node, target Target) (u Unpaired) {
-	u.Target, u.Target.Type = target, "span"
-	u.Span.Place, u.Span.Duration, u.Span.Status = Place{n.path(), n.operation}, n.duration(), n.status
+	u.Target = target
+	u.Target.Type = "span"
+	u.Span.Place = Place{n.path(), n.operation}
+	u.Span.Duration = n.duration()
+	u.Span.Status = n.status
 	return u
 }
 

@@ -82,7 +82,8 @@ func (t *tree) totals() Totals {
 		}
 	}
 	sum.latency = time.Duration(last - first)
-	sum.LatencyMs, sum.WorkMs = sum.latency.Milliseconds(), sum.work.Milliseconds()
+	sum.LatencyMs = sum.latency.Milliseconds()
+	sum.WorkMs = sum.work.Milliseconds()
 	return sum
 }
 
@@ -137,9 +138,13 @@ func (d *Diff) Summary(p *Patch) *Summary {
 	s.Stats.Counts = p.Stats.Counts
 	s.Stats.Spans = b.SpanCount - a.SpanCount
 	s.Stats.Errors = b.Errors - a.Errors
-	s.Stats.LatencyMs, s.Stats.WorkMs = (b.latency - a.latency).Milliseconds(), (b.work - a.work).Milliseconds()
-	s.Signals.Latency, s.Signals.Work = trend(s.Stats.LatencyMs), trend(s.Stats.WorkMs)
-	s.Signals.Errors, s.Signals.Spans, s.Signals.Structure = trend(s.Stats.Errors), trend(s.Stats.Spans), "unchanged"
+	s.Stats.LatencyMs = (b.latency - a.latency).Milliseconds()
+	s.Stats.WorkMs = (b.work - a.work).Milliseconds()
+	s.Signals.Latency = trend(s.Stats.LatencyMs)
+	s.Signals.Work = trend(s.Stats.WorkMs)
+	s.Signals.Errors = trend(s.Stats.Errors)
+	s.Signals.Spans = trend(s.Stats.Spans)
+	s.Signals.Structure = "unchanged"
 	s.Trust.OfLarger = float64(p.Stats.Matched) / float64(max(a.SpanCount, b.SpanCount, 1))
 	s.Trust.OfSmaller = float64(p.Stats.Matched) / float64(max(min(a.SpanCount, b.SpanCount), 1))
 	for name, service := range d.byService(p) {

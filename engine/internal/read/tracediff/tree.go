@@ -99,7 +99,8 @@ func (t *tree) Span(raw []byte) error {
 	}
 	attrs := trace.PlainAttrsWith(s.Attrs, base64.StdEncoding.EncodeToString)
 	own, _ := attrs["service.name"].(string)
-	t.id, t.spans = s.TraceID, append(t.spans, &node{
+	t.id = s.TraceID
+	t.spans = append(t.spans, &node{
 		operation: operation{cmp.Or(own, t.service), string(s.Name), traceql.KindName(int64(s.Kind))},
 		id:        s.SpanID, parentID: s.ParentID, start: s.Start, end: s.End, status: traceql.StatusName(int64(s.StatusCode)), attrs: attrs,
 	})

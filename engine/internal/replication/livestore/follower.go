@@ -330,7 +330,8 @@ func (f *Follower) dateSkipped() {
 		if now := time.Now(); at.After(now) { // by the clock of the block-builder
 			at = now
 		}
-		f.skippedBelow, f.skippedUntil = f.readFrom, later(f.skippedUntil, at)
+		f.skippedBelow = f.readFrom
+		f.skippedUntil = later(f.skippedUntil, at)
 	}
 }
 

@@ -219,7 +219,8 @@ func holding(h ringapi.Holder, spans extent, s ringapi.Spread) ringapi.Holder {
 	h.InKafka = false
 	h.Copies = max(s.Copies, 1)
 	h.ZoneAware = s.ZoneAware
-	h.From, h.To = spans.from.UTC(), spans.to.Add(ringapi.HolderStep).UTC()
+	h.From = spans.from.UTC()
+	h.To = spans.to.Add(ringapi.HolderStep).UTC()
 	return h
 }
 

@@ -226,7 +226,8 @@ func (o *Own) end(ctx context.Context) {
 	h := o.record
 	h.Stopped = o.id.isNew || !r.readAt.IsZero() // otherwise it may be a copy, and its original may have more spans
 	if h.Stopped && h.State == ringapi.HolderHolds && left.isEmpty() {
-		h.State, h.UploadedAt = ringapi.HolderUploaded, time.Now().UTC()
+		h.State = ringapi.HolderUploaded
+		h.UploadedAt = time.Now().UTC()
 	}
 	if h.State != ringapi.HolderEmpty {
 		o.change(h)

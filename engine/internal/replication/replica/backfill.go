@@ -124,7 +124,8 @@ func (c *core) advanceBackfill(b *backfill, o outcome) {
 		b.err = errChanged
 		return
 	case o.err != nil:
-		b.step, b.err = step{}, b.step.explain(o.err)
+		b.err = b.step.explain(o.err)
+		b.step = step{}
 		return
 	case !b.link.hasDebt(): // a survey has shown meanwhile that nothing is left to copy
 		b.step = step{}

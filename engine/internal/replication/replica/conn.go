@@ -36,7 +36,8 @@ type conn struct {
 
 func newConn(l *link, bytes prometheus.Counter) *conn {
 	c := &conn{link: l, bytes: bytes, rank: rankOf(l.id)}
-	c.exchanging.turn, c.backfilling.turn = make(chan struct{}, 1), make(chan struct{}, 1)
+	c.exchanging.turn = make(chan struct{}, 1)
+	c.backfilling.turn = make(chan struct{}, 1)
 	return c
 }
 

@@ -23,7 +23,10 @@ func (r *Reconciler) consult(ctx context.Context, tenantID string, maxAge time.D
 	if req == nil {
 		return nil, nil
 	}
-	req.Role, req.Tenant, req.MaxAge, req.Ticket = r.cfg.Role, tenantID, int64(maxAge), peer.TicketOf(ctx)
+	req.Role = r.cfg.Role
+	req.Tenant = tenantID
+	req.MaxAge = int64(maxAge)
+	req.Ticket = peer.TicketOf(ctx)
 	sent := r.cfg.Now()
 	response, err := r.askInTurn(ctx, coordinators, req)
 	if tenantID == "" {

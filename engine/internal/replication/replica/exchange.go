@@ -236,7 +236,9 @@ func (c *core) notePlacement(x *exchange, d *peerpb.DigestResponse) {
 // digests can be compared. That is 0 if the caller places spans differently, because its sums are of other spans then.
 func (c *core) describe(req *peerpb.DigestRequest, d *peerpb.DigestResponse, now time.Time) (since int64) {
 	ours := c.placed.spread()
-	d.Owners, d.Shards, d.Placement = c.share.owners, c.placed.Shards, ours.message()
+	d.Owners = c.share.owners
+	d.Shards = c.placed.Shards
+	d.Placement = ours.message()
 	if req.GetWantsCompleteAge() {
 		if until := c.completeUntil(now); !until.IsZero() { // an age of 0 means never
 			d.CompleteAge = int64(max(now.Sub(until), 1))

@@ -121,7 +121,8 @@ type Reconciler struct {
 
 func newReconciler(cfg Config, store Store, peers Peers, log *slog.Logger, reg prometheus.Registerer) *Reconciler {
 	r := &Reconciler{cfg: cfg, store: store, peers: peers, log: log, conns: map[string]*conn{}}
-	r.digests, r.core = newDigests(cfg.ID, cfg.Now), newCore(&cfg)
+	r.digests = newDigests(cfg.ID, cfg.Now)
+	r.core = newCore(&cfg)
 	r.m = newMetrics(reg, r.peersAhead, r.Recovery)
 	r.bulk = make(chan struct{}, 1)
 	r.coordinator.lanes = map[string]*lane{}

@@ -20,7 +20,8 @@ func (r *Reconciler) Digest(_ context.Context, req *peerpb.DigestRequest) (*peer
 	since := r.core.describe(req, reply, now)
 	placed := r.core.placed
 	r.mu.Unlock()
-	reply.Complete, reply.Disk = r.store.CompleteSince().UnixNano(), r.disk.Load()
+	reply.Complete = r.store.CompleteSince().UnixNano()
+	reply.Disk = r.disk.Load()
 	r.digests.reply(&placed, req.GetReplica(), since, reply, r.store.Tenants)
 	if since == 0 {
 		reply.From = reply.GetNow()

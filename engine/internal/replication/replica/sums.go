@@ -54,7 +54,8 @@ func (r *Reconciler) sums(ctx context.Context, req *peerpb.SumsRequest) (_ *peer
 	out := r.core.introduce()
 	placed := r.core.placed
 	r.mu.Unlock()
-	out.Member.Started, out.Member.Complete = r.digests.started, r.store.CompleteSince().UnixNano()
+	out.Member.Started = r.digests.started
+	out.Member.Complete = r.store.CompleteSince().UnixNano()
 	out.Member.Disk = r.disk.Load()
 	former, scan := r.digests.sum(&placed, req, out)
 	if at := out.GetNow(); len(former) > 0 {
