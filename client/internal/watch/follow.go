@@ -53,7 +53,6 @@ type follower struct {
 	// scratch are copies of partition rings for trial merges. They equal the values until a merge changes something.
 	scratch  map[string]*partition.Desc
 	previous *ring.Desc // the entries before the last merge
-	decoder  ring.ChangeDecoder
 	// merged are the latest merged values: full exchanges repeat the same large partition ring many times.
 	merged   map[string]model.Fingerprint
 	bytes    int       // size of the last whole state

@@ -79,7 +79,7 @@ func (f *follower) merge(in wire.Pair) (news bool) {
 }
 
 func (f *follower) mergeRing(in wire.Pair, v model.Value) (news bool) {
-	entries, err := f.decoder.Decode(in.Value, v.Ring)
+	entries, err := ring.DecodeChanges(in.Value, v.Ring)
 	if err != nil || len(entries.Instances) == 0 {
 		return false
 	}

@@ -9,25 +9,16 @@ import (
 	"time"
 
 	"github.com/klauspost/compress/snappy"
-	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/ringctl/ringctl/internal/cluster/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ring/ringpb"
 )
 
 // Codec is the name of the partition ring codec in messages.
 const Codec = "partitionRingDesc"
 
-// Field numbers of PartitionDesc. Field 7 names a token scheme, which this version
-// preserves as an unknown field.
-const (
-	fieldTokens     = 1
-	fieldState      = 2
-	fieldStateTime  = 3
-	fieldID         = 4
-	fieldLocked     = 5
-	fieldLockedTime = 6
-	fieldScheme     = 7
-)
+// fieldScheme is the field of a partition that names a token scheme. This version preserves it as an unknown field.
+const fieldScheme = 7
 
 // MarshalBinary returns the partition ring as protobuf with sorted entries, so
 // equal values have equal bytes.
@@ -36,40 +27,25 @@ func (d *Desc) MarshalBinary() ([]byte, error) { return d.AppendBinary(nil) }
 // AppendBinary appends the result of [Desc.MarshalBinary]. The error is always
 // nil.
 func (d *Desc) AppendBinary(b []byte) ([]byte, error) {
-	for _, id := range slices.Sorted(maps.Keys(d.Partitions)) {
-		p := d.Partitions[id]
-		b = ring.AppendMessageField(b, 1, func(b []byte) []byte {
-			b = protowire.AppendVarint(protowire.AppendTag(b, 1, protowire.VarintType), uint64(id))
-			return ring.AppendMessageField(b, 2, p.appendFields)
-		})
+	m := &ringpb.PartitionRing{Partitions: map[int32]*ringpb.Partition{}, Owners: map[string]*ringpb.Owner{}}
+	for id, p := range d.Partitions {
+		m.Partitions[id] = ringpb.WithUnknown(&ringpb.Partition{
+			Id:                         p.ID,
+			Tokens:                     p.Tokens,
+			State:                      int32(p.State),
+			StateTimestamp:             p.StateTimestamp,
+			StateChangeLocked:          p.StateChangeLocked,
+			StateChangeLockedTimestamp: p.StateChangeLockedTimestamp,
+		}, p.Unknown)
 	}
-	for _, id := range slices.Sorted(maps.Keys(d.Owners)) {
-		o := d.Owners[id]
-		b = ring.AppendMessageField(b, 2, func(b []byte) []byte {
-			b = protowire.AppendString(protowire.AppendTag(b, 1, protowire.BytesType), id)
-			return ring.AppendMessageField(b, 2, o.appendFields)
-		})
+	for id, o := range d.Owners {
+		m.Owners[id] = ringpb.WithUnknown(&ringpb.Owner{
+			OwnedPartition:   o.OwnedPartition,
+			State:            int32(o.State),
+			UpdatedTimestamp: o.UpdatedTimestamp,
+		}, o.Unknown)
 	}
-	return append(b, d.Unknown...), nil
-}
-
-func (p *Partition) appendFields(b []byte) []byte {
-	b = ring.AppendTokensField(b, fieldTokens, p.Tokens)
-	b = ring.AppendVarintField(b, fieldState, uint64(p.State))
-	b = ring.AppendVarintField(b, fieldStateTime, uint64(p.StateTimestamp))
-	b = ring.AppendVarintField(b, fieldID, uint64(p.ID))
-	if p.StateChangeLocked {
-		b = ring.AppendVarintField(b, fieldLocked, 1)
-	}
-	b = ring.AppendVarintField(b, fieldLockedTime, uint64(p.StateChangeLockedTimestamp))
-	return append(b, p.Unknown...)
-}
-
-func (o *Owner) appendFields(b []byte) []byte {
-	b = ring.AppendVarintField(b, 1, uint64(o.OwnedPartition))
-	b = ring.AppendVarintField(b, 2, uint64(o.State))
-	b = ring.AppendVarintField(b, 3, uint64(o.UpdatedTimestamp))
-	return append(b, o.Unknown...)
+	return ringpb.Append(b, ringpb.WithUnknown(m, d.Unknown))
 }
 
 // Unmarshal decodes protobuf. It accepts every valid encoding and preserves
@@ -77,122 +53,52 @@ func (o *Owner) appendFields(b []byte) []byte {
 func Unmarshal(b []byte) (*Desc, error) { return unmarshalLike(b, NewDesc()) }
 
 func unmarshalLike(b []byte, known *Desc) (*Desc, error) {
-	if len(b) > ring.MaxEncodedSize {
-		return nil, fmt.Errorf("decode partition ring: %d bytes, limit is %d", len(b), ring.MaxEncodedSize)
+	var m ringpb.PartitionRing
+	err := ringpb.Unmarshal(b, &m)
+	if err != nil {
+		return nil, fmt.Errorf("decode partition ring: %w", err)
 	}
 	d := NewDesc()
-	r := ring.NewReader(b)
-	for r.Next() {
-		switch r.Num() {
-		case 1:
-			r.Fail(d.readPartition(r.Bytes(), known))
-		case 2:
-			r.Fail(d.readOwner(r.Bytes()))
-		default:
-			d.Unknown = r.Skip(d.Unknown)
+	d.Unknown, err = ringpb.Unknown(&m)
+	if err != nil {
+		return nil, fmt.Errorf("decode partition ring: %w", err)
+	}
+	for id, entry := range m.GetPartitions() {
+		d.Partitions[id], err = partitionOf(entry, known.Partitions[id].Tokens)
+		if err != nil {
+			return nil, fmt.Errorf("decode partition ring: partition %d: %w", id, err)
 		}
 	}
-	if err := r.Err(); err != nil {
-		return nil, fmt.Errorf("decode partition ring: %w", err)
+	for id, entry := range m.GetOwners() {
+		d.Owners[id], err = ownerOf(entry)
+		if err != nil {
+			return nil, fmt.Errorf("decode partition ring: owner %q: %w", id, err)
+		}
 	}
 	return d, nil
 }
 
-func (d *Desc) readPartition(b []byte, known *Desc) error {
-	var key int32
-	var value []byte
-	r := ring.NewReader(b)
-	for r.Next() {
-		switch r.Num() {
-		case 1:
-			key = int32(r.Varint())
-		case 2:
-			value = r.Bytes()
-		default:
-			r.Skip(nil)
-		}
-	}
-	if err := r.Err(); err != nil {
-		return err
-	}
-	p, err := decodePartition(value, known.Partitions[key].Tokens)
-	if err != nil {
-		return fmt.Errorf("partition %d: %w", key, err)
-	}
-	d.Partitions[key] = p
-	if len(d.Partitions) > ring.MaxEntries {
-		return fmt.Errorf("more than %d partitions", ring.MaxEntries)
-	}
-	return nil
+func partitionOf(m *ringpb.Partition, knownTokens []uint32) (Partition, error) {
+	unknown, err := ringpb.Unknown(m)
+	return Partition{
+		ID:                         m.GetId(),
+		Tokens:                     ringpb.TokensLike(m.GetTokens(), knownTokens),
+		State:                      State(m.GetState()),
+		StateTimestamp:             m.GetStateTimestamp(),
+		StateChangeLocked:          m.GetStateChangeLocked(),
+		StateChangeLockedTimestamp: m.GetStateChangeLockedTimestamp(),
+		Unknown:                    unknown,
+	}, err
 }
 
-func decodePartition(b []byte, known []uint32) (Partition, error) {
-	var p Partition
-	r := ring.NewReader(b)
-	for r.Next() {
-		switch r.Num() {
-		case fieldTokens:
-			p.Tokens = r.TokensLike(p.Tokens, known)
-		case fieldState:
-			p.State = State(r.Varint())
-		case fieldStateTime:
-			p.StateTimestamp = int64(r.Varint())
-		case fieldID:
-			p.ID = int32(r.Varint())
-		case fieldLocked:
-			p.StateChangeLocked = r.Varint() != 0
-		case fieldLockedTime:
-			p.StateChangeLockedTimestamp = int64(r.Varint())
-		default:
-			p.Unknown = r.Skip(p.Unknown)
-		}
-	}
-	return p, r.Err()
-}
-
-func (d *Desc) readOwner(b []byte) error {
-	var key, value []byte
-	r := ring.NewReader(b)
-	for r.Next() {
-		switch r.Num() {
-		case 1:
-			key = r.Bytes()
-		case 2:
-			value = r.Bytes()
-		default:
-			r.Skip(nil)
-		}
-	}
-	if err := r.Err(); err != nil {
-		return err
-	}
-	o, err := decodeOwner(value)
-	if err != nil {
-		return fmt.Errorf("owner %q: %w", key, err)
-	}
-	d.Owners[string(key)] = o
-	if len(d.Owners) > ring.MaxEntries {
-		return fmt.Errorf("more than %d owners", ring.MaxEntries)
-	}
-	return nil
-}
-
-func decodeOwner(b []byte) (Owner, error) {
-	var o Owner
-	r := ring.NewReader(b)
-	for r.Next() {
-		switch r.Num() {
-		case 1:
-			o.OwnedPartition = int32(r.Varint())
-		case 2:
-			o.State = OwnerState(r.Varint())
-		case 3:
-			o.UpdatedTimestamp = int64(r.Varint())
-		default:
-			o.Unknown = r.Skip(o.Unknown)
-		}
-	}
-	return o, r.Err()
+func ownerOf(m *ringpb.Owner) (Owner, error) {
+	unknown, err := ringpb.Unknown(m)
+	return Owner{
+		OwnedPartition:   m.GetOwnedPartition(),
+		State:            OwnerState(m.GetState()),
+		UpdatedTimestamp: m.GetUpdatedTimestamp(),
+		Unknown:          unknown,
+	}, err
 }
 
 // EncodeValue encodes the partition ring as snappy-compressed protobuf.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/internal/cluster/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ring/ringpb"
 )
 
 // ErrNoActivePartition: no partition accepts writes.
@@ -78,14 +79,7 @@ func (p *Partition) Derived() bool {
 	if len(p.Tokens) == 0 {
 		return true
 	}
-	r := ring.NewReader(p.Unknown)
-	for r.Next() {
-		if r.Num() == fieldScheme {
-			return true
-		}
-		r.Skip(nil)
-	}
-	return false
+	return slices.Contains(slices.Collect(ringpb.FieldsOf(p.Unknown)), fieldScheme)
 }
 
 // deriver calculates tokens by partition number.

@@ -9,9 +9,8 @@ import (
 )
 
 // TestDecodingWithAKnownRing checks that a known ring does not change the result of decoding, and that a
-// ChangeDecoder returns exactly the entries that a merge accepts.
+// DecodeChanges returns exactly the entries that a merge accepts.
 func TestDecodingWithAKnownRing(t *testing.T) {
-	var reader ring.ChangeDecoder
 	for seed := range uint64(200) {
 		rng := rand.New(rand.NewPCG(seed, 3))
 		known, in := lawDesc(rng), lawDesc(rng)
@@ -25,7 +24,7 @@ func TestDecodingWithAKnownRing(t *testing.T) {
 			t.Fatal(err)
 		}
 		same(t, seed, "decoding like", like, plain)
-		news, err := reader.Decode(value, known)
+		news, err := ring.DecodeChanges(value, known)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -2,16 +2,13 @@ package ring_test
 
 import (
 	"bytes"
-	"encoding/binary"
 	"math/rand/v2"
 	"reflect"
-	"slices"
 	"strings"
 	"testing"
 
-	"google.golang.org/protobuf/encoding/protowire"
-
 	"github.com/ringctl/ringctl/internal/cluster/ring"
+	"github.com/ringctl/ringctl/internal/cluster/ring/ringpb"
 	"github.com/ringctl/ringctl/internal/cluster/ring/ringtest"
 )
 
@@ -146,39 +143,22 @@ func FuzzDecodeValue(f *testing.F) {
 	})
 }
 
-// Tokens of every encoded length must match the standard library.
-func TestPackedTokensLikeUvarint(t *testing.T) {
-	for seed := range uint64(500) {
-		rng := rand.New(rand.NewPCG(seed, 9))
-		var packed []byte
-		var want []uint32
-		for range rng.IntN(40) {
-			v := rng.Uint64() >> rng.IntN(64)
-			if rng.IntN(8) > 0 {
-				v = uint64(uint32(v))
-			}
-			packed = binary.AppendUvarint(packed, v)
-			if rng.IntN(6) == 0 && len(packed) > 0 && v < 1<<49 { // a longer encoding of the same number
-				packed[len(packed)-1] |= 0x80
-				packed = append(packed, 0)
-			}
-			want = append(want, uint32(v))
-		}
-		field := protowire.AppendVarint(protowire.AppendTag(nil, 6, protowire.BytesType), uint64(len(packed)))
-		r := ring.NewReader(append(field, packed...))
-		if !r.Next() {
-			t.Fatal(r.Err())
-		}
-		got := r.Tokens(nil)
-		if r.Err() != nil || !slices.Equal(got, want) {
-			t.Fatalf("seed %d: %v (%v), want %v", seed, got, r.Err(), want)
-		}
-		r = ring.NewReader(ring.AppendTokensField(nil, 6, want))
-		if r.Next() {
-			got = r.Tokens(nil)
-		}
-		if len(want) > 0 && !slices.Equal(got, want) {
-			t.Fatalf("seed %d: written %v, want %v", seed, got, want)
-		}
+func TestTooManyEntriesAreRefused(t *testing.T) {
+	emptyEntry := []byte{0x0a, 0}
+	if _, err := ring.Unmarshal(bytes.Repeat(emptyEntry, ringpb.MaxEntries)); err != nil {
+		t.Errorf("got %v at the limit, want no error", err)
+	}
+	_, err := ring.Unmarshal(bytes.Repeat(emptyEntry, ringpb.MaxEntries+1))
+	if err == nil || !strings.Contains(err.Error(), "entries") {
+		t.Errorf("got %v, want an error about the entries", err)
+	}
+}
+
+func TestANameNeedNotBeUTF8(t *testing.T) {
+	const name = "\xff"
+	d := &ring.Desc{Instances: map[string]ring.Instance{name: {ID: name, Addr: name, Zone: name}}}
+	got, err := ring.DecodeValue(ring.EncodeValue(d))
+	if err != nil || !reflect.DeepEqual(got, d) {
+		t.Errorf("got %+v and the error %v, want %+v", got, err, d)
 	}
 }
