@@ -6,12 +6,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
+	"net/http"
 	"slices"
 	"time"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/aws/aws-sdk-go-v2/config"
 	"github.com/aws/aws-sdk-go-v2/credentials"
+	"github.com/aws/aws-sdk-go-v2/credentials/ec2rolecreds"
 	"github.com/aws/aws-sdk-go-v2/credentials/stscreds"
 	"github.com/aws/aws-sdk-go-v2/service/sts"
 
@@ -22,14 +25,20 @@ import (
 // identity, and the role of the container or machine.
 type Options struct {
 	Region, Profile      string
+	DefaultRegion        string // applies if neither Region nor the environment names one
 	AccessKey, SecretKey string
 	RoleARN, ExternalID  string // a role that is assumed with the other credentials
 	FIPS                 bool   // use the FIPS endpoint of STS
+	// IsOptional gives empty credentials instead of an error if nothing names a source, and the machine has no role.
+	IsOptional bool
 }
 
 // Load returns the region, and credentials that renew themselves.
 func (a Options) Load(ctx context.Context) (aws.Config, error) {
 	options := []func(*config.LoadOptions) error{config.WithRegion(a.Region), config.WithSharedConfigProfile(a.Profile)}
+	if a.DefaultRegion != "" {
+		options = append(options, config.WithDefaultRegion(a.DefaultRegion))
+	}
 	if a.AccessKey != "" {
 		options = append(options, config.WithCredentialsProvider(credentials.NewStaticCredentialsProvider(a.AccessKey, a.SecretKey, "")))
 	}
@@ -41,7 +50,12 @@ func (a Options) Load(ctx context.Context) (aws.Config, error) {
 		return cfg, fmt.Errorf("AWS credentials: %w", err)
 	}
 	if a.AccessKey == "" {
-		cfg.Credentials = renewed(rereading(cfg.Credentials, options))
+		isLastResort := aws.IsCredentialsProvider(cfg.Credentials, (*ec2rolecreds.Provider)(nil))
+		source := rereading(cfg.Credentials, options)
+		if a.IsOptional && isLastResort {
+			source = orNone(source)
+		}
+		cfg.Credentials = renewed(source)
 	}
 	if a.RoleARN != "" {
 		role := stscreds.NewAssumeRoleProvider(sts.NewFromConfig(cfg), a.RoleARN, func(o *stscreds.AssumeRoleOptions) {
@@ -58,15 +72,45 @@ func (a Options) Load(ctx context.Context) (aws.Config, error) {
 func renewed(p aws.CredentialsProvider) aws.CredentialsProviderFunc {
 	return renewing.New("AWS", func(ctx context.Context) (aws.Credentials, time.Time, error) {
 		v, err := p.Retrieve(ctx)
-		var response interface{ HTTPStatusCode() int }
-		if errors.As(err, &response) {
-			err = renewing.WithStatus(err, response.HTTPStatusCode())
+		if status := statusOf(err); status != 0 {
+			err = renewing.WithStatus(fmt.Errorf("the service responds with status %d: %w", status, err), status)
 		}
 		if !v.CanExpire {
 			return v, time.Time{}, err
 		}
 		return v, v.Expires, err
 	}).Get
+}
+
+// statusOf returns the HTTP status with which a credential service has caused an error, or 0.
+func statusOf(err error) int {
+	var response interface{ HTTPStatusCode() int }
+	if errors.As(err, &response) {
+		return response.HTTPStatusCode()
+	}
+	return 0
+}
+
+// noneFor is the time after which a process without credentials looks for some again.
+const noneFor = time.Minute
+
+// orNone takes a failure of the machine's role for the absence of credentials, with two exceptions: the service
+// reports a fault of its own, or there have been credentials before. A fault must not change the process's identity.
+func orNone(role aws.CredentialsProvider) aws.CredentialsProviderFunc {
+	var hasFound, isLogged bool
+	return func(ctx context.Context) (aws.Credentials, error) { // its cache makes one call at a time
+		v, err := role.Retrieve(ctx)
+		hasFound = hasFound || err == nil
+		status := statusOf(err)
+		if hasFound || status >= http.StatusInternalServerError || status == http.StatusTooManyRequests {
+			return v, err
+		}
+		if !isLogged {
+			isLogged = true
+			slog.Warn("found no credentials for AWS, so requests are not signed", "err", err)
+		}
+		return aws.Credentials{CanExpire: true, Expires: time.Now().Add(noneFor)}, nil
+	}
 }
 
 // rereading follows a key that is rotated in the shared files, which the SDK reads only once. Credentials with an end

@@ -23,8 +23,8 @@ type Config struct {
 	Prefix   string `yaml:"prefix"`   // prepended to all object names
 
 	// AccessKey and SecretKey are static credentials. If both are empty, credentials
-	// come from the environment (AWS_*, MINIO_*), the shared credentials file or the
-	// instance's role.
+	// come from the environment (AWS_*, MINIO_*), the shared files of AWS or the role
+	// of the pod or machine.
 	AccessKey    string `yaml:"access_key"`
 	SecretKey    Secret `yaml:"secret_key"`
 	SessionToken Secret `yaml:"session_token"`
@@ -36,7 +36,7 @@ type Config struct {
 	// its name does so too.
 	DualStack   bool `yaml:"enable_dual_stack"`
 	SignatureV2 bool `yaml:"signature_v2"`            // for stores without version 4
-	NativeAuth  bool `yaml:"native_aws_auth_enabled"` // without access_key, the AWS SDK finds the credentials
+	NativeAuth  bool `yaml:"native_aws_auth_enabled"` // ignores MINIO_*, and never sends unsigned requests
 
 	StorageClass string             `yaml:"storage_class"`      // of new objects; empty: that of the bucket
 	Tags         *map[string]string `yaml:"tags,omitempty"`     // of new objects

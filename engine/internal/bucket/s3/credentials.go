@@ -3,38 +3,55 @@ package s3
 import (
 	"context"
 	"fmt"
-	"net/http"
 
 	"github.com/minio/minio-go/v7/pkg/credentials"
 
 	"github.com/ringctl/ringctl/internal/support/awsauth"
-	"github.com/ringctl/ringctl/internal/support/renewing"
 )
 
-func (c *Config) credentials(ctx context.Context, transport http.RoundTripper) (*credentials.Credentials, error) {
-	var p credentials.Provider
-	switch {
-	case c.AccessKey != "":
-		p = &credentials.Static{Value: credentials.Value{AccessKeyID: c.AccessKey, SecretAccessKey: string(c.SecretKey),
-			SessionToken: string(c.SessionToken), SignerType: credentials.SignatureV4}}
-	case c.NativeAuth:
-		sdk, err := awsauth.Options{Region: c.Region}.Load(ctx)
-		if err != nil {
-			return nil, fmt.Errorf("s3: %w", err)
-		}
-		p = cached(func(ctx context.Context) (credentials.Value, error) {
-			v, err := sdk.Credentials.Retrieve(ctx)
-			return credentials.Value{AccessKeyID: v.AccessKeyID, SecretAccessKey: v.SecretAccessKey,
-				SessionToken: v.SessionToken, SignerType: credentials.SignatureV4}, err
-		})
-	default:
-		sources := &chain{transport: transport, role: &credentials.IAM{Endpoint: tokenService(ctx)}}
-		p = cached(renewing.New("S3", sources.fetch).Get)
+func (c *Config) credentials(ctx context.Context) (*credentials.Credentials, error) {
+	p, err := c.provider(ctx)
+	if err != nil {
+		return nil, err
 	}
 	if c.SignatureV2 {
 		p = signatureV2{p}
 	}
 	return credentials.New(p), nil
+}
+
+// provider takes the keys from the configuration or from MinIO's variables, and otherwise lets the AWS SDK find them.
+func (c *Config) provider(ctx context.Context) (credentials.Provider, error) {
+	if c.AccessKey != "" {
+		return &credentials.Static{Value: signedWith(c.AccessKey, string(c.SecretKey), string(c.SessionToken))}, nil
+	}
+	if !c.NativeAuth && !hasKey(&credentials.EnvAWS{}) && hasKey(&credentials.EnvMinio{}) {
+		return &credentials.EnvMinio{}, nil
+	}
+	sdk, err := awsauth.Options{Region: c.Region, DefaultRegion: "us-east-1", IsOptional: !c.NativeAuth}.Load(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("s3: %w", err)
+	}
+	return cached(func(ctx context.Context) (credentials.Value, error) {
+		v, err := sdk.Credentials.Retrieve(ctx)
+		return signedWith(v.AccessKeyID, v.SecretAccessKey, v.SessionToken), err
+	}), nil
+}
+
+func hasKey(variables credentials.Provider) bool {
+	v, err := variables.RetrieveWithCredContext(nil)
+	return err == nil && v.AccessKeyID != ""
+}
+
+// signedWith returns credentials with which requests are signed, unless the access key is empty.
+func signedWith(accessKey, secretKey, sessionToken string) credentials.Value {
+	if accessKey == "" {
+		return credentials.Value{SignerType: credentials.SignatureAnonymous}
+	}
+	return credentials.Value{
+		AccessKeyID: accessKey, SecretAccessKey: secretKey, SessionToken: sessionToken,
+		SignerType: credentials.SignatureV4,
+	}
 }
 
 // cached passes on credentials that have a cache of their own.

@@ -76,15 +76,8 @@ func TestAFailingRoleServiceIsNamed(t *testing.T) {
 			time.Now().Add(time.Hour).Format(time.RFC3339))
 	}))
 	defer roles.Close()
-	for _, variable := range os.Environ() {
-		if name, _, _ := strings.Cut(variable, "="); strings.HasPrefix(name, "AWS_") || strings.HasPrefix(name, "MINIO_") {
-			t.Setenv(name, "")
-		}
-	}
-	for name, value := range map[string]string{"AWS_CONTAINER_CREDENTIALS_FULL_URI": roles.URL,
-		"AWS_EC2_METADATA_DISABLED": "true", "AWS_CONFIG_FILE": os.DevNull, "AWS_SHARED_CREDENTIALS_FILE": os.DevNull} {
-		t.Setenv(name, value)
-	}
+	forgetCredentials(t)
+	t.Setenv("AWS_CONTAINER_CREDENTIALS_FULL_URI", roles.URL)
 	c := newServer(t, func(next http.Handler) http.Handler {
 		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if !strings.Contains(r.Header.Get("Authorization"), "Credential=ROLE/") {
@@ -97,11 +90,55 @@ func TestAFailingRoleServiceIsNamed(t *testing.T) {
 	for code, isOutage := range map[int]bool{http.StatusServiceUnavailable: true, http.StatusForbidden: false} {
 		status.Store(int64(code))
 		_, err := s3.Open(t.Context(), c)
-		checkError(t, err, err, roles.Listener.Addr().String(), fmt.Sprint("status ", code))
+		checkError(t, err, err, "AWS credentials", fmt.Sprint("status ", code))
 		if errors.Is(err, bucket.ErrDown) != isOutage {
 			t.Errorf("status %d: got %v, want an outage: %t", code, err, isOutage)
 		}
 	}
 	status.Store(http.StatusOK)
 	open(t, c)
+}
+
+// The environment switches the metadata service off.
+func TestSourcesOfCredentials(t *testing.T) {
+	minioKeys := map[string]string{"MINIO_ROOT_USER": "MINIO", "MINIO_ROOT_PASSWORD": "mock"}
+	awsKeys := map[string]string{"AWS_ACCESS_KEY": "AWS", "AWS_SECRET_KEY": "mock"}
+	for _, c := range []struct {
+		variables []map[string]string
+		want      string // the access key, or "" for no signature
+	}{
+		{nil, ""},
+		{[]map[string]string{minioKeys}, "MINIO"},
+		{[]map[string]string{minioKeys, awsKeys}, "AWS"},
+	} {
+		t.Run(c.want, func(t *testing.T) {
+			forgetCredentials(t)
+			for _, variables := range c.variables {
+				for name, value := range variables {
+					t.Setenv(name, value)
+				}
+			}
+			put := upload(t, 3, func(c *s3.Config) {
+				c.AccessKey = ""
+				c.SecretKey = ""
+			})[0]
+			_, signature, _ := strings.Cut(put.Header.Get("Authorization"), "Credential=")
+			if got, _, _ := strings.Cut(signature, "/"); got != c.want {
+				t.Errorf("got the access key %q, want %q", got, c.want)
+			}
+		})
+	}
+}
+
+// forgetCredentials hides the variables, the files and the role of this machine from a test.
+func forgetCredentials(t *testing.T) {
+	t.Helper()
+	for _, variable := range os.Environ() {
+		if name, _, _ := strings.Cut(variable, "="); strings.HasPrefix(name, "AWS_") || strings.HasPrefix(name, "MINIO_") {
+			t.Setenv(name, "")
+		}
+	}
+	t.Setenv("AWS_EC2_METADATA_DISABLED", "true")
+	t.Setenv("AWS_CONFIG_FILE", os.DevNull)
+	t.Setenv("AWS_SHARED_CREDENTIALS_FILE", os.DevNull)
 }

@@ -56,7 +56,7 @@ func Open(ctx context.Context, c Config) (*Bucket, error) {
 }
 
 func open(ctx context.Context, c Config, transport http.RoundTripper) (*Bucket, error) {
-	creds, err := c.credentials(ctx, transport)
+	creds, err := c.credentials(ctx)
 	if err != nil {
 		return nil, err
 	}
