@@ -118,9 +118,9 @@ type Distributor struct {
 	tenants    tenant.Admission
 	rate       rateLimiter
 	inflight   inflightLimit
-	batches    sync.Pool // *trace.Batch
-	lanes      lanes
-	skipDelays chan struct{} // closed by SkipDelays
+	batches    sync.Pool      // *trace.Batch
+	pushes     sync.WaitGroup // may outlive their exports
+	skipDelays chan struct{}  // closed by SkipDelays
 	skipOnce   sync.Once
 	metrics    metrics
 	outcomes   outcomes.Recorder[callee]
@@ -146,7 +146,7 @@ func New(cfg Config, deps Deps) *Distributor {
 func (d *Distributor) SkipDelays() { d.skipOnce.Do(func() { close(d.skipDelays) }) }
 
 // Close waits for pushes that are still in progress after their export returned.
-func (d *Distributor) Close() { d.lanes.running.Wait() }
+func (d *Distributor) Close() { d.pushes.Wait() }
 
 // Push stores the spans of an OTLP export and returns when a quorum of the
 // replicas of each trace has them. The caller may reuse otlp afterwards.
@@ -287,7 +287,7 @@ func (d *Distributor) store(ctx context.Context, tenantID string, l tenant.Limit
 	if to == nil || !d.deps.Pusher.Local(to) {
 		return d.pushAll(ctx, tenantID, p, b, otlp)
 	}
-	err = d.pushLocal(ctx, tenantID, p, otlp)
+	err = d.push(ctx, p, to, tenantID, otlp) // in this process, so the export need not be copied
 	if refused := peer.RefusedTraces(err); refused != nil {
 		return p.refusals(refused), nil
 	}

@@ -1,11 +1,9 @@
 package distributor
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"strings"
-	"time"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -23,7 +21,7 @@ func (d *Distributor) pushAll(ctx context.Context, tenantID string, p *placement
 	results := make(chan int32, len(p.replicas)) // indexes of replicas that responded
 	errs := make([]error, len(p.replicas))
 	for k, to := range p.replicas {
-		d.startPush(ctx, p, to, tenantID, parts[k], d.cfg.PushTimeout, func(err error) {
+		d.startPush(ctx, p, to, tenantID, parts[k], func(err error) {
 			errs[k] = err
 			if errs[k] != nil && peer.RefusedTraces(errs[k]) == nil {
 				d.metrics.pushFailures.WithLabelValues(to.ID).Inc()
@@ -36,37 +34,24 @@ func (d *Distributor) pushAll(ctx context.Context, tenantID string, p *placement
 
 // startPush starts a push that may outlive its export, and passes its error to done. It keeps otlp.
 func (d *Distributor) startPush(
-	ctx context.Context, p *placement, to *ring.Instance, tenantID string, otlp []byte,
-	timeout time.Duration, done func(error),
+	ctx context.Context, p *placement, to *ring.Instance, tenantID string, otlp []byte, done func(error),
 ) {
-	call := func(otlp []byte) error {
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout)
+	d.pushes.Go(func() {
+		growStack(0)
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), d.cfg.PushTimeout)
 		defer cancel()
-		return d.push(ctx, p, to, tenantID, otlp)
-	}
-	period := p.received.UnixNano() / int64(peer.DigestPeriod)
-	key := laneKey{path: p.path, replica: to.ID, addr: to.Addr, tenant: tenantID, period: period, settings: *p.settings}
-	d.lanes.push(key, otlp, call, done)
+		done(d.push(ctx, p, to, tenantID, otlp))
+	})
 }
 
-// localTimeout keeps calls from piling up behind a stuck disk after their senders have left. It is longer than
-// [Config.PushTimeout] usually is, because no other replica could store the spans.
-const localTimeout = time.Minute
-
-// pushLocal stores an export whose only replica runs in this process. A large one is not copied.
-func (d *Distributor) pushLocal(ctx context.Context, tenantID string, p *placement, otlp []byte) error {
-	to := p.replicas[0]
-	if len(otlp) > smallPush {
-		return d.push(ctx, p, to, tenantID, otlp)
-	}
-	result := make(chan error, 1)
-	d.startPush(ctx, p, to, tenantID, bytes.Clone(otlp), localTimeout, func(err error) { result <- err })
-	select {
-	case err := <-result:
-		return err
-	case <-ctx.Done():
-		return ctx.Err()
-	}
+// growStack gives a new goroutine the stack that a call through gRPC needs. Growing it now copies two frames once.
+// Within the call, it would double three times with dozens of frames, which is a tenth of a distributor's CPU time.
+//
+//go:noinline
+func growStack(at int) byte {
+	var room [12 << 10]byte
+	room[at] = 1
+	return room[len(room)-1]
 }
 
 // quorumTracker counts, for each trace, the replicas that stored it.
