@@ -32,19 +32,16 @@ func (v *view) loadOverview(ctx context.Context) error {
 	v.Title = cmp.Or(scope.Operation, scope.Service, "Services")
 	found, err := explore.Survey(ctx, v.placed(), explore.SurveyRequest{Scope: scope, Range: v.Range, Now: v.now,
 		Interim: func(counts *explore.Overview) {
-			v.setOverview(counts, len(counts.Rows) <= interimRows)
+			v.setOverview(counts)
 			v.showInterim()
 		}})
 	if err == nil {
-		v.setOverview(found, true)
+		v.setOverview(found)
 	}
 	return err
 }
 
-// interimRows is the longest table that is shown before its durations. Drawing a longer one twice would delay them.
-const interimRows = 200
-
-func (v *view) setOverview(found *explore.Overview, withTable bool) {
+func (v *view) setOverview(found *explore.Overview) {
 	o := &overview{Overview: found}
 	v.Data, v.Queries, v.Missing, v.Mixed = o, found.Queries, found.Missing, found.Mixed
 	if len(found.Rows) == 0 {
@@ -56,9 +53,6 @@ func (v *view) setOverview(found *explore.Overview, withTable bool) {
 	o.Heatmap = axis.heatmap(found.Buckets)
 	if o.Heatmap != nil {
 		o.Heatmap.Selects, o.Heatmap.Link = "durations", v.To("compare")
-	}
-	if !withTable {
-		return
 	}
 	axis = newTimeAxis(found.Coverage, found.RowStep, v.address)
 	if axis.from < found.Start.Unix() && axis.steps > 1 { // a step that the range cuts would look like a dip

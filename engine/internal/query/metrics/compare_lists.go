@@ -59,16 +59,11 @@ type listReader struct {
 	order  []*listKey
 	values map[uint64]uint32 // by fingerprint
 	found  []keyedCell
-	// labels replaces those of the extract while that is first counted. It also has long ones, up to maxReadLabels.
-	labels columnar.Dict
 
 	encoded []byte
 	current extractedAttr
 	numbers []uint32 // in current, by value; 0: none
 }
-
-// maxReadLabels bounds the bytes of the labels that are kept while lists are read, to spare a second pass over them.
-const maxReadLabels = 2 << 20
 
 // listKey is a key while lists are read.
 type listKey struct {
@@ -95,7 +90,6 @@ func (r *listReader) read(
 	}
 	clear(r.keys)
 	clear(r.values)
-	r.labels = columnar.Dict{Arena: r.labels.Arena[:0], Offsets: r.labels.Offsets[:0]}
 	r.scope, r.wanted, r.out, r.order, r.found = scope, wanted, new(listExtract), r.order[:0], r.found[:0]
 	if scope == traceql.ScopeSpan {
 		err = r.readOverflow(x, columns)
@@ -107,7 +101,7 @@ func (r *listReader) read(
 	}
 	others = r.sortCells()
 	const sizeKey, sizeValue = 240, 24 // in the maps
-	size := r.out.size() + len(r.labels.Arena) + sizeKey*len(r.order) + 16*len(r.found) + sizeValue*len(r.values)
+	size := r.out.size() + sizeKey*len(r.order) + 16*len(r.found) + sizeValue*len(r.values)
 	return r.out, others, x.s.Take(int64(size))
 }
 
@@ -265,18 +259,12 @@ func (r *listReader) valueOf(v trace.Value) uint32 {
 	}
 	value = uint32(len(o.fingerprints))
 	r.values[f], o.fingerprints = value, append(o.fingerprints, f)
-	appendLabelUpTo(&o.labels, &v, maxLabelBytes)
-	appendLabelUpTo(&r.labels, &v, max(maxLabelBytes, maxReadLabels-len(r.labels.Arena)))
-	return value
-}
-
-// appendLabelUpTo appends an empty label for a value of more than some bytes.
-func appendLabelUpTo(labels *columnar.Dict, v *trace.Value, most int) {
-	if len(v.Bytes) <= most {
-		appendLabel(labels, v)
+	if len(v.Bytes) <= maxLabelBytes {
+		appendLabel(&o.labels, &v)
 	} else {
-		labels.Append(nil)
+		o.labels.Append(nil) // a second pass reads the long labels that the result needs
 	}
+	return value
 }
 
 // sortCells moves the cells to the extract by key, and returns the attributes that it leaves out.
@@ -316,9 +304,6 @@ func (r *listReader) attr(o *listExtract, i int) *extractedAttr {
 	*a = extractedAttr{
 		attr: &o.attrs[i].Attr, name: o.attrs[i].name, labels: o.labels,
 		numbers: a.numbers[:0], places: a.places[:0], fingerprints: a.fingerprints[:0], entries: a.entries[:0],
-	}
-	if o == r.out {
-		a.labels = r.labels
 	}
 	for _, cell := range cells {
 		if r.numbers[cell.value] == 0 {

@@ -155,24 +155,12 @@ func talliedValues(tallies []*Tally) (n int) {
 // limitTallies settles tallies, finds the highest limit for each that keeps all within maxTallied, and shortens
 // those above it. That limit only falls as values are added, so it does not matter how often this is called.
 func limitTallies(x *settler, tallies []*Tally) {
-	// Settling costs most for the tallies that are then shortened anyway. A lower bound of their values finds those:
-	// the limit that it gives is no lower than the true one.
-	if talliedValues(tallies) > maxTallied {
-		shortenLargest(tallies, x.leastDistinct)
-	}
-	shortenLargest(tallies, func(t *Tally) int {
-		x.settle(t)
-		return len(t.Fingerprints)
-	})
-}
-
-// shortenLargest is limitTallies with a function that counts the distinct values of a tally.
-func shortenLargest(tallies []*Tally, distinct func(*Tally) int) {
 	sizes := make([]int, len(tallies))
 	for i, t := range tallies {
 		sizes[i] = math.MaxInt // a tally that is short already exceeds any limit
 		if t.Dropped == 0 {
-			sizes[i] = distinct(t)
+			x.settle(t)
+			sizes[i] = len(t.Fingerprints)
 		}
 	}
 	total := func(limit int) (n int) {

@@ -3,7 +3,6 @@ package metrics
 import (
 	"math/bits"
 	"slices"
-	"sync"
 )
 
 // chunkValues is the capacity of all chunks of a tally but its first few.
@@ -16,56 +15,20 @@ const partValues = 16 << 10
 type settler struct {
 	sorted []tallied
 	table  []tallied // open addressing; see combine
-	seen   []uint64  // see leastDistinct
 }
-
-// fullChunks keeps chunks for the next query, for which new memory would cost a tenth of a repeated compare().
-var fullChunks = sync.Pool{New: func() any { return new([chunkValues]tallied) }}
 
 // newChunk returns an empty chunk for a tally that has some values pending, and gets more.
 func newChunk(pending, more int) []tallied {
 	if pending+more < chunkValues {
 		return make([]tallied, 0, max(pending, more))
 	}
-	return fullChunks.Get().(*[chunkValues]tallied)[:0]
+	return make([]tallied, 0, chunkValues)
 }
 
-// freeAdded drops the values that are not settled, and keeps their chunks for other tallies.
+// freeAdded drops the values that are not settled.
 func (t *Tally) freeAdded() {
-	for _, chunk := range t.added {
-		if cap(chunk) == chunkValues {
-			fullChunks.Put((*[chunkValues]tallied)(chunk[:chunkValues]))
-		}
-	}
-	t.added, t.pending = nil, 0
-}
-
-// leastDistinct returns a lower bound of the distinct values in a tally: the number of their distinct prefixes. There
-// are so many prefixes that the bound is close, and so few that a bit for each stays in the processor's cache.
-func (x *settler) leastDistinct(t *Tally) (n int) {
-	if t.pending < partValues {
-		x.settle(t)
-		return len(t.Fingerprints)
-	}
-	const prefixBits = 22
-	x.seen = append(x.seen[:0], make([]uint64, 1<<prefixBits/64)...)
-	seen := (*[1 << prefixBits / 64]uint64)(x.seen)
-	mark := func(fingerprint uint64) {
-		prefix := fingerprint >> (64 - prefixBits)
-		seen[prefix/64] |= 1 << (prefix % 64)
-	}
-	for _, f := range t.Fingerprints {
-		mark(f)
-	}
-	for _, chunk := range t.added {
-		for _, v := range chunk {
-			mark(v.fingerprint)
-		}
-	}
-	for _, word := range seen {
-		n += bits.OnesCount64(word)
-	}
-	return n
+	t.added = nil
+	t.pending = 0
 }
 
 // settle moves the added values of a tally to its Fingerprints and Counts. It sorts all values into parts by their
