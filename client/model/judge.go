@@ -180,9 +180,6 @@ func (j *judge) decideInStages(h Hypothesis) Judgement {
 			break
 		}
 	}
-	if out.OK() && len(h.Stop) > 0 {
-		out.Reasons = j.outdatedSpans(bases[0])
-	}
 	if !h.mayRepair() {
 		out.Reasons = append(out.Reasons, j.ring.observed...)
 	}

@@ -34,7 +34,7 @@ const (
 	// ReasonUploadsStalled means that the data of an instance does not reach the bucket. It refuses a stop that would
 	// destroy the disk, and is a limit of any other stop.
 	ReasonUploadsStalled ReasonCode = "uploads-stalled"
-	// ReasonOutdated means that counts need the instance, because another one is back from a long outage.
+	// ReasonOutdated is never given. Programs may still name it.
 	ReasonOutdated ReasonCode = "spans-outdated"
 	// ReasonQueriesFail means that query-frontends report failed queries, whatever the rings say.
 	ReasonQueriesFail ReasonCode = "queries-failing"

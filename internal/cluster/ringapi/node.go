@@ -68,8 +68,7 @@ type Node struct {
 	KeepsJournal bool `json:"keepsJournal,omitempty"`
 	// HasRecorded is true if it has recorded the state of the cluster in the journal since its start.
 	HasRecorded bool `json:"hasRecorded,omitempty"`
-	// OutdatedIn names the rings in which it holds spans from before a long outage. Other replicas count in its place.
-	// Only release 0.7.0 sets it.
+	// OutdatedIn is always empty. Programs may still name it.
 	OutdatedIn []string `json:"outdatedIn,omitempty"`
 	// FillingDisks are those of its disks that are full, or will be within three days.
 	FillingDisks []Disk `json:"fillingDisks,omitempty"`

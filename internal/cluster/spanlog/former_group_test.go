@@ -3,9 +3,6 @@ package spanlog
 import (
 	"fmt"
 	"testing"
-	"time"
-
-	"github.com/twmb/franz-go/pkg/kadm"
 
 	"github.com/ringctl/ringctl/internal/testing/await"
 )
@@ -26,7 +23,7 @@ func (m *member) timesRead(value string) int {
 	return m.read[value]
 }
 
-func TestARollingUpgradeToANewGroupReadsEachRecordOnce(t *testing.T) {
+func TestANewGroupContinuesAtTheOffsetsOfTheFormer(t *testing.T) {
 	c := newCluster(t)
 	c.bucket.Blocks.Store(true)
 	earlier := c.tool()
@@ -38,24 +35,11 @@ func TestARollingUpgradeToANewGroupReadsEachRecordOnce(t *testing.T) {
 	old.awaitRecord(t, "before")
 	must(t, old.Commit(t.Context(), map[int32]int64{0: 1}))
 
-	waiting, err := p.Join(GroupConfig{Group: "new", Former: "former", Member: "waiting", Since: time.Now()})
-	must(t, err)
-	must(t, waiting.checkFormer(t.Context()))
-	if waiting.isActive() {
-		t.Error("a new member takes partitions beside an old one")
-	}
-	waiting.Close()
-
-	upgraded := joinGroup(t, p, "upgraded", "other", "former")
-	write(t, p, 0, "a", "during")
-	old.awaitRecord(t, "during")
-	must(t, old.Commit(t.Context(), map[int32]int64{0: 2}))
 	old.stop()
 	write(t, p, 0, "a", "between")
-	_, err = p.admin.LeaveGroup(t.Context(), kadm.LeaveGroup("former").InstanceIDs("old")) // spares the timeout
-	must(t, err)
+	upgraded := joinGroup(t, p, "upgraded", "other", "former")
 	upgraded.awaitRecord(t, "between")
-	if n := upgraded.timesRead("before") + upgraded.timesRead("during"); n > 0 {
-		t.Errorf("both members have read %d records", n)
+	if upgraded.timesRead("before") > 0 {
+		t.Error("both groups have read a record")
 	}
 }

@@ -45,16 +45,12 @@ type Group struct {
 	kafka     *kgo.Client
 	active    atomic.Bool // as last told to the group
 	recreated int64       // of the client at the last Poll
-
-	awaitsFormer    atomic.Bool
-	formerCheckedAt time.Time
 }
 
 // Join returns a member of a consumer group. Close it at the end.
 func (c *Client) Join(cfg GroupConfig) (*Group, error) {
 	g := &Group{client: c, cfg: cfg, recreated: c.recreated.Load()}
 	g.active.Store(true)
-	g.awaitsFormer.Store(cfg.Former != "")
 	kafka, err := kgo.NewClient(append(c.options[:len(c.options):len(c.options)],
 		kgo.ConsumerGroup(cfg.Group), kgo.ConsumeTopics(c.cfg.Topic), kgo.InstanceID(cfg.Member), kgo.SessionTimeout(memberTimeout), kgo.Balancers(balancer{kgo.CooperativeStickyBalancer(), g}),
 		kgo.ConsumeStartOffset(g.since()), kgo.AdjustFetchOffsetsFn(g.startOffsets),
@@ -70,7 +66,7 @@ func (c *Client) Join(cfg GroupConfig) (*Group, error) {
 }
 
 func (g *Group) isActive() bool {
-	return g.client.isAdmitted() && !g.awaitsFormer.Load() && (g.cfg.Active == nil || g.cfg.Active())
+	return g.client.isAdmitted() && (g.cfg.Active == nil || g.cfg.Active())
 }
 
 func (g *Group) since() kgo.Offset { return kgo.NewOffset().AfterMilli(g.cfg.Since.UnixMilli()) }
@@ -174,9 +170,6 @@ func (g *Group) Poll(ctx context.Context) ([]Entry, error) {
 		g.recreated = n
 		g.kafka.PurgeTopicsFromClient(g.client.cfg.Topic)
 		g.kafka.AddConsumeTopics(g.client.cfg.Topic)
-	}
-	if err := g.checkFormer(ctx); err != nil {
-		return nil, err
 	}
 	if active := g.isActive(); active != g.active.Load() {
 		g.kafka.ForceRebalance()
