@@ -3,7 +3,6 @@ package frontend
 import (
 	"cmp"
 	"context"
-	"errors"
 	"maps"
 	"math"
 	"slices"
@@ -31,15 +30,7 @@ import (
 // Step 1 lists and leaves out the traces of the same snapshot, so it does not matter that traces continue while the
 // query runs. Step 3 divides the traces by ID alone, so it does not matter which replica has which span by then.
 
-// errContinued ends a plan that evaluates a continued trace in two parts. The first job reports it, so no partial
-// result was sent before.
-var errContinued = errors.New("traces of old blocks continue in recent spans")
-
-// errUnchecked ends a plan whose replicas have more new batches than fit into a response. The next round lists further
-// ones, because it knows the first.
-var errUnchecked = errors.New("recent traces are not looked up yet")
-
-// uncheckedRounds bounds how often a request starts again for that reason.
+// uncheckedRounds bounds how often a request starts again with errUnchecked.
 const uncheckedRounds = 64
 
 // continuation holds what a plan needs to find and evaluate continued traces.

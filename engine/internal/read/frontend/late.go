@@ -1,17 +1,12 @@
 package frontend
 
 import (
-	"errors"
 	"slices"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/query"
 	"github.com/ringctl/ringctl/engine/internal/support/gap"
 )
-
-// errLate ends a plan in which another job may count late spans of the replicas again; see [query.LateCheck]. The first
-// job reports them, so no partial result was sent before.
-var errLate = errors.New("replicas hold late spans")
 
 // lateRounds bounds how often a request is divided. More than two rounds are needed only while an import moves on to
 // other blocks.

@@ -2,15 +2,11 @@ package frontend
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/support/gap"
 )
-
-// errOverdue ends a plan whose list of blocks has become too old, so that the query starts again with a new list.
-var errOverdue = errors.New("the list of blocks is too old")
 
 // maxOverdue bounds how often a query starts again. A replica may hang once, but a heavy query takes long every time.
 const maxOverdue = 2

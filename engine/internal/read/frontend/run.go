@@ -96,11 +96,21 @@ func forTenant(req query.Request, tenantID string) query.Request {
 
 // runTenant executes the request of one tenant. It returns at the end of the context even if jobs do not.
 func (s *session) runTenant(req query.Request, w timeRange) (*result, error) {
-	return s.runRound(req, w, lateness{})
+	var learned lateness
+	for {
+		found, err := s.runRound(req, w, &learned)
+		why, isRepeated := errors.AsType[repetition](err)
+		if !isRepeated {
+			return found, err
+		}
+		learned = learned.after(why)
+	}
 }
 
-// runRound divides a request into jobs and runs them. It starts again if the replicas need other recent blocks.
-func (s *session) runRound(req query.Request, w timeRange, late lateness) (*result, error) {
+// runRound divides a request into jobs and runs them. Its error is a [repetition] if the plan has not held. It adds the
+// times of late spans to learned.
+func (s *session) runRound(req query.Request, w timeRange, learned *lateness) (*result, error) {
+	late := *learned
 	queriers := slices.Sorted(slices.Values(s.f.queriers.Healthy()))
 	if len(queriers) == 0 {
 		return nil, errNoQuerier()
@@ -114,18 +124,8 @@ func (s *session) runRound(req query.Request, w timeRange, late lateness) (*resu
 	if err == nil && plan.continuation != nil && late.continued {
 		err = s.runContinued(s.ctx, &plan, m, queriers)
 	}
-	switch {
-	case errors.Is(err, errContinued):
-		late.continued = true
-		return s.runRound(req, w, late)
-	case errors.Is(err, errUnchecked):
-		late.unchecked++
-		return s.runRound(req, w, late)
-	case errors.Is(err, errOverdue):
-		return s.runRound(req, w, late)
-	case errors.Is(err, errLate):
-		return s.runRound(req, w, plan.late)
-	case err != nil:
+	*learned = plan.late
+	if err != nil {
 		return nil, err
 	}
 	looksUpBlocks := req.TraceID != nil && plan.blocks > 0
