@@ -3,14 +3,16 @@ package assembly
 import (
 	"context"
 	"crypto/rand"
+	"net/http"
 	"path/filepath"
 	"slices"
 
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/engine/internal/admin/journal"
 	"github.com/ringctl/ringctl/engine/internal/app/config"
 	"github.com/ringctl/ringctl/engine/internal/app/frontends"
-	"github.com/ringctl/ringctl/engine/internal/app/journal"
+	"github.com/ringctl/ringctl/engine/internal/app/server"
 	"github.com/ringctl/ringctl/engine/internal/app/status"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
@@ -40,7 +42,8 @@ func (e *Engine) openJournal(node *status.Node, ownClient func() (*client.Client
 			}}
 		node.HasRecorded = recorder.HasRecorded
 		e.life.Add("journal", e.rings.AfterJoin(recorder.Run))
-		e.routes.Handle("GET "+ringapi.PathJournal, store)
+		seesAll := func(r *http.Request) bool { return server.ViewerOf(r.Context()).SeesAll() }
+		e.routes.Handle("GET "+ringapi.PathJournal, store.Handler(seesAll))
 	}
 	return func(a ringapi.Audit) {
 		op := ringapi.Operation{Nonce: rand.Text(), Action: a.Action, Ring: a.Ring, IDs: []string{a.Subject},

@@ -14,7 +14,6 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/ringctl/ringctl/engine/internal/app/server"
 	"github.com/ringctl/ringctl/engine/internal/bucket"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
 )
@@ -30,12 +29,19 @@ func refuse(w http.ResponseWriter, code ringapi.Code, message string) {
 	_ = json.NewEncoder(w).Encode(ringapi.Error{Code: code, Message: message}) // fails only if the client has left
 }
 
-// ServeHTTP serves [ringapi.PathJournal]. While the bucket is down, it sends what waits in this process.
-func (s *Store) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	if !server.ViewerOf(r.Context()).SeesAll() {
-		refuse(w, ringapi.CodeDenied, "the journal can name any tenant; use the gossip port or a token for all tenants")
-		return
+// Handler serves [ringapi.PathJournal] to the requests for which seesAllTenants holds.
+func (s *Store) Handler(seesAllTenants func(*http.Request) bool) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		if !seesAllTenants(r) {
+			refuse(w, ringapi.CodeDenied, "the journal can name any tenant; use the gossip port or a token for all tenants")
+			return
+		}
+		s.ServeHTTP(w, r)
 	}
+}
+
+// ServeHTTP serves the journal to any caller. While the bucket is down, it sends what waits in this process.
+func (s *Store) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	since, badSince := strconv.ParseInt(cmp.Or(r.URL.Query().Get("since"), "0"), 10, 64)
 	until, badUntil := strconv.ParseInt(cmp.Or(r.URL.Query().Get("until"), "0"), 10, 64)
 	if badSince != nil || badUntil != nil {
