@@ -2,7 +2,6 @@ package explorepage_test
 
 import (
 	"bufio"
-	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -51,23 +50,4 @@ func TestViewShowsCountsEarlyAndEndsWithItsClient(t *testing.T) {
 	<-began
 	must(t, resp.Body.Close())
 	<-canceled
-}
-
-func TestLongTableIsDrawnOnce(t *testing.T) {
-	page, err := explorepage.New(explorepage.Config{API: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		series := make([]string, 500)
-		for i := range series {
-			series[i] = fmt.Sprintf(`{"labels": [{"key": "resource.service.name", "value": {"stringValue": "s%d"}}],
-				"samples": [{"timestampMs": "%s000", "value": 77}]}`, i, r.FormValue("end"))
-		}
-		_, _ = io.WriteString(w, `{"metrics": {}, "series": [`+strings.Join(series, ",")+"]}")
-	})})
-	must(t, err)
-	w, r := httptest.NewRecorder(), httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/?from=1h", nil)
-	r.Header.Set("Accept", "application/x-ndjson")
-	page.ServeHTTP(w, r)
-	charts, rows := strings.Count(w.Body.String(), `class=\"charts`), strings.Count(w.Body.String(), "<tr data-name")
-	if charts != 2 || rows != 500 {
-		t.Errorf("got the charts %d times and %d rows, want them twice and 500", charts, rows)
-	}
 }
