@@ -1,7 +1,6 @@
 package ring
 
 import (
-	"cmp"
 	"fmt"
 
 	"github.com/klauspost/compress/snappy"
@@ -102,7 +101,10 @@ func DecodeValueLike(b []byte, known *Desc) (*Desc, error) {
 	if err != nil {
 		return nil, fmt.Errorf("decode ring: %w", err)
 	}
-	return unmarshalLike(plain, cmp.Or(known, &Desc{}))
+	if known == nil {
+		return Unmarshal(plain)
+	}
+	return unmarshalLike(plain, known)
 }
 
 // DecodeSnappy decompresses a snappy block to at most [MaxEncodedSize] bytes.
