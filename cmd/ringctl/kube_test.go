@@ -117,7 +117,7 @@ func TestKubernetes(t *testing.T) {
 			}
 		}
 	}
-	until(false, []string{"--kube", "tracing", "status"}, "label release.tracing", "ingester OK 3/3")
+	until(false, []string{"--kube", "tracing", "status", "-o", "wide"}, "label release.tracing", "ingester OK 3/3")
 	until(false, []string{"--kube", "tracing", "views"}, "ingester-0", "ingester-1", "ingester-2")
 	until(false, []string{"--kube", "tracing", "can-stop", "ingester-0", "--ring", "ingester"}, "yes")
 	restarts := crash(t, "ingester-1")
