@@ -12,6 +12,7 @@ import (
 	"github.com/ringctl/ringctl/client/clienttest"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
+	"github.com/ringctl/ringctl/internal/testing/await"
 )
 
 // tempo2 is a cluster of Tempo 2 with a querier, in which ingester-0 has the pages that its drain needs.
@@ -77,6 +78,14 @@ func TestTempo2LeavesOnlyWhenQueriesReadItsBlocks(t *testing.T) {
 	if c.tokensOf("ingester-0") > 0 || c.flushes.Load() > 0 {
 		t.Fatalf("got %d tokens and %d flushes, want its writes to end first", c.tokensOf("ingester-0"), c.flushes.Load())
 	}
+	await.Until(t, "the change has reached every node", func() error { // a step does not wait for that
+		for _, name := range c.Names() {
+			if len(c.Ring(name, ingester).Instances["ingester-0"].Tokens) > 0 {
+				return fmt.Errorf("%s still has the tokens", name)
+			}
+		}
+		return nil
+	})
 	drain(0, model.HandoverDraining)
 	if c.flushes.Load() == 0 || h.Gap > 0 {
 		t.Fatalf("got %d flushes and the gap %s, want a flush and no gap", c.flushes.Load(), h.Gap)
