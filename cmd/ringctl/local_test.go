@@ -27,7 +27,8 @@ func TestQuickstart(t *testing.T) {
 "$2" >ready 2>log &
 trap 'kill $!; wait $!' EXIT
 for i in $(seq 300); do grep -q '^tempod ready' ready && break; sleep 0.1; done
-"$3" wait --for=healthy --max 60s --interval 500ms && "$3" status && "$3" members ingester && "$3" doctor --fail-on=warning && "$3" status --all-views --fail-on warning`
+"$3" wait --for=healthy --max 60s --interval 500ms && "$3" status -o wide &&
+  "$3" members ingester && "$3" doctor --fail-on=warning && "$3" status --all-views --fail-on warning`
 	cmd := exec.Command("unshare", "-n", "sh", "-c", script, "sh", dir, tempod, ringctl)
 	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + dir}
 	out, err := cmd.CombinedOutput()
