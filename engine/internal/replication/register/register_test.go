@@ -34,6 +34,7 @@ type cluster struct {
 	t   *testing.T
 	dir string
 	bucket.Bucket
+	longestExport            time.Duration // set before the first process starts
 	bucketIsDown, haveCopied atomic.Bool
 	writes                   atomic.Int32
 	ringCopies               atomic.Int32           // that the ring promises; 0 for two
@@ -56,9 +57,12 @@ type process struct {
 }
 
 // withNewCluster runs a script on three ingesters that have had no push.
-func withNewCluster(t *testing.T, script func(c *cluster)) {
+func withNewCluster(t *testing.T, script func(c *cluster), options ...func(c *cluster)) {
 	synctest.Test(t, func(t *testing.T) {
 		c := &cluster{t: t, dir: t.TempDir(), entries: map[string]ring.Instance{}, processes: map[string]*process{}}
+		for _, apply := range options {
+			apply(c)
+		}
 		var err error
 		c.Bucket, err = local.Open(filepath.Join(c.dir, "bucket"))
 		c.must(err)
@@ -71,14 +75,14 @@ func withNewCluster(t *testing.T, script func(c *cluster)) {
 	})
 }
 
-func withCluster(t *testing.T, script func(c *cluster)) {
+func withCluster(t *testing.T, script func(c *cluster), options ...func(c *cluster)) {
 	withNewCluster(t, func(c *cluster) {
 		for _, id := range []string{"a", "b", "c"} {
 			c.push(id, 2)
 		}
 		time.Sleep(3 * time.Second)
 		script(c)
-	})
+	}, options...)
 }
 
 // bucketOf is the bucket as a process reaches it.
@@ -160,6 +164,7 @@ func (c *cluster) open(id string, view func() View, isIngester bool) *process {
 		p.own = p.Keep(OwnConfig{
 			Holder: ringapi.Holder{Ring: ringapi.HeldByIngesters, Instance: id}, Addr: id, Dir: dir, Replica: p, Pushed: p,
 			UploadsAtEnd: true, Expects: func() bool { return true }, Done: func() bool { return false },
+			LongestExport: c.longestExport,
 			Publish: func(marks map[uint64]uint64) {
 				c.mu.Lock()
 				defer c.mu.Unlock()
@@ -509,13 +514,12 @@ func TestANewDiskIsReadyWhenTheAbsentOneIsCopied(t *testing.T) {
 func TestARecordIsNotClosedWhileItsProcessResponds(t *testing.T) {
 	withCluster(t, func(c *cluster) {
 		c.haveCopied.Store(true)
-		c.processes["b"].own.cfg.LongestExport, c.processes["c"].own.cfg.LongestExport = 5*time.Second, 5*time.Second
 		c.mu.Lock()
 		delete(c.entries, "a")
 		c.mu.Unlock()
 		time.Sleep(30 * time.Second)
 		c.expect(c.querier("querier"), "lacks: a", "b")
-	})
+	}, func(c *cluster) { c.longestExport = 5 * time.Second })
 }
 
 func TestAnOlderCopyOfADiskIsAnotherDisk(t *testing.T) {
