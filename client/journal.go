@@ -101,18 +101,18 @@ func (c *Client) Record(ctx context.Context, op Operation) error {
 	if err != nil {
 		return err
 	}
-	keepers := journalAddrs(s.Probes())
-	if len(keepers) == 0 {
+	journals := journalAddrs(s.Probes())
+	if len(journals) == 0 {
 		return nil
 	}
-	return c.sendOperation(ctx, keepers, &ringapi.Operation{Nonce: rand.Text(), Action: op.Action, Ring: op.Ring,
+	return c.sendOperation(ctx, journals, &ringapi.Operation{Nonce: rand.Text(), Action: op.Action, Ring: op.Ring,
 		IDs: op.IDs, Act: ringapi.Act{Actor: cmp.Or(op.Actor, localUser()), Reason: op.Reason}})
 }
 
 // sendOperation passes an operation to the first process that takes it, of those at some gossip addresses.
-func (c *Client) sendOperation(ctx context.Context, keepers []string, op *ringapi.Operation) error {
+func (c *Client) sendOperation(ctx context.Context, journals []string, op *ringapi.Operation) error {
 	err := errors.New("ringctl reaches no gossip port")
-	addrs := slices.DeleteFunc(slices.Clone(keepers), func(addr string) bool { return addr == "" })
+	addrs := slices.DeleteFunc(slices.Clone(journals), func(addr string) bool { return addr == "" })
 	for _, addr := range addrs[:min(len(addrs), maxRecorders)] {
 		_, err = c.net.CallNode(context.WithoutCancel(ctx), addr, ringapi.NodeRequest{Operation: op})
 		if err == nil {

@@ -38,7 +38,7 @@ func (r Requests) Since(before Requests) Requests {
 }
 
 // The metrics of the products that serve traces. tempod measures the queries over HTTP and gRPC in one histogram.
-// Tempo has only that of all requests, in which the jobs of its queriers have routes of their own.
+// Tempo has one histogram for all requests, in which the jobs of its queriers have routes of their own.
 const (
 	acceptedSpans  = "tempo_receiver_accepted_spans"
 	refusedSpans   = "tempo_receiver_refused_spans"

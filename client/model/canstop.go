@@ -167,7 +167,7 @@ type stopChecks struct {
 	leases            []Lease
 	exclusive, strict bool
 	uploads           bool
-	// mayNotReturn and drained are those of the request.
+	// mayNotReturn and drained are the fields of the [StopRequest].
 	mayNotReturn, drained bool
 	// obstacles prevent every yes.
 	obstacles []StopReason

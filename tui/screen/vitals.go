@@ -17,7 +17,7 @@ type vitalSign struct {
 	isFault bool
 }
 
-// vitalSigns returns the signs of writes, and those of queries.
+// vitalSigns returns the vital signs of writes and of queries.
 func vitalSigns(r *viewmodel.Readings) (writes, queries []vitalSign) {
 	type vitals = viewmodel.Vitals
 	writes = []vitalSign{

@@ -17,7 +17,7 @@ const VitalsSpan = 5 * time.Minute
 type Readings struct {
 	// Unit names the things that the vital signs count as accepted and refused, such as "spans".
 	Unit string
-	// Vitals are those of the [VitalsSpan] before At, oldest first. They lack the times in which no process was read.
+	// Vitals cover the [VitalsSpan] before At, oldest first. They lack the times in which no process was read.
 	Vitals []Vitals
 	At     time.Time
 	// Unread are the running processes whose metrics cannot be read. IsPartial is true if the last vital signs lack
@@ -28,7 +28,7 @@ type Readings struct {
 	figures map[string]*Figures // by process
 }
 
-// Figures are those of one process.
+// Figures hold the measurements of one process.
 type Figures struct {
 	client.ProcessStatus
 	// CPU is the number of cores that it has used since the reading before, if HasCPU is true.

@@ -30,7 +30,7 @@ type Scene struct {
 	// A finding of the poll can raise it. Raised is that finding, or nil.
 	Headline model.Headline
 	Raised   *Finding
-	// Processes are those of Snap, and those that have left while the dashboard was watching. [Build] leaves them out.
+	// Processes lists the processes of Snap, and any that have left while the dashboard watched. [Build] leaves it empty.
 	Processes []model.ProcessSummary
 	// Repeated is the result of [processes.RepeatedProblems].
 	Repeated map[string]string

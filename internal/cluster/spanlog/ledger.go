@@ -204,7 +204,7 @@ func (e *ledgerEntry) isWorthReading(s *PartitionStatus, hasValidCommit bool) bo
 	return (hasHole && age > rereadHole) || (isUncommitted && age > rereadUncommitted)
 }
 
-// startAt gives a partition without progress that of the origin, or that of an earlier release. The origin may be nil.
+// startAt sets the first offset of a partition, from the origin or from an earlier release. The origin may be nil.
 func (s *PartitionStatus) startAt(began *origin, partition int32, earlier func() (map[int32]commit, error)) error {
 	s.Built = began.start(partition)
 	mayBeUpgraded := began == nil || began.Upgraded

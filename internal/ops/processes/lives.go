@@ -2,7 +2,7 @@ package processes
 
 import "time"
 
-// lateNode is how long gossip may go on listing the node of a killed process after its successor has started.
+// lateNode bounds the time for which gossip still lists a killed process after its successor has started.
 const lateNode = 2 * time.Minute
 
 // Lives notices the restarts of one process that were too quick for any snapshot to see it away. The zero value is

@@ -21,8 +21,8 @@ type Timeline struct {
 	lives map[string]*Lives // by process; nil before the first snapshot
 }
 
-// Processes returns those of the last snapshot by their IDs, with the ones that have left before it. The cluster itself
-// forgets these within minutes.
+// Processes returns the processes of the last snapshot by their IDs, and the processes that have left before it. The
+// cluster itself forgets a departed process within minutes.
 func (t *Timeline) Processes() []model.ProcessSummary { return t.last }
 
 // Add returns one event for each process whose state has changed, however many rings it is in. The first snapshot has

@@ -41,8 +41,8 @@ const (
 	maxStatedName = 100
 )
 
-// withStatedName returns an actor such as "deploy-17 (token)". The credential always stays at the end, because anyone
-// who has it can state any name.
+// withStatedName returns an actor such as "deploy-17 (token)". The credential always stays at the end, because a
+// caller with the credential can state any name.
 func withStatedName(r *http.Request, credential string) string {
 	name := []rune(model.Printable(r.Header.Get(actorHeader)))
 	if len(name) == 0 {

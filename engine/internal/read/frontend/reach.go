@@ -26,8 +26,8 @@ import (
 // The result is marked if that takes too many lookups or blocks.
 
 const (
-	// A plan lists far blocks up to the size smallScan, or farShare times that of the other blocks. The trace IDs take
-	// about a thirtieth of a block.
+	// A plan lists far blocks up to the size smallScan, or farShare times the size of the other blocks. The trace IDs
+	// take about a thirtieth of a block.
 	farShare = 4
 	// cheapFarBytes is the size up to which all of them are listed for the order of a search and for its test for roots.
 	// User interfaces send these searches all the time.
@@ -60,7 +60,7 @@ func (s *session) farBlocks(tenantID string, w timeRange) farBlocks {
 func (far farBlocks) canList() bool { return sizeOf(far.blocks) <= far.maxBytes }
 
 // later returns the blocks whose spans have ended or arrived since the range has begun. The arrival covers a span whose
-// clock is hours behind that of its parent.
+// clock is hours behind its parent's clock.
 func (far farBlocks) later() []Block {
 	return slices.DeleteFunc(slices.Clone(far.blocks), func(b Block) bool { return max(b.End, b.Received) < far.from })
 }

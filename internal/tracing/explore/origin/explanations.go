@@ -2,7 +2,7 @@ package origin
 
 import "slices"
 
-// explanation is a rule that says whether a finding explains another one, if it applies to the two.
+// explanation reports whether one finding explains another, and whether this rule applies to the pair at all.
 type explanation func(f, other *Finding, services Map) (explains, applies bool)
 
 // explanations has the rules in their order. The first one that applies decides.
