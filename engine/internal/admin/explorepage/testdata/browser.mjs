@@ -6,6 +6,7 @@ import { createRequire } from 'node:module';
 const { chromium } = createRequire(process.cwd() + '/')('playwright-core');
 const { base, limited, otlp, adminToken, shopToken, markup, pictures } = JSON.parse(process.argv[2]);
 const PATIENCE = 180_000;
+const ORIGIN_REQUEST = '**/api/page?*view=origin*';
 
 const browser = await chromium.launch({
   executablePath: process.env.CHROMIUM || '/usr/bin/chromium',
@@ -123,8 +124,9 @@ const scenarios = {
   },
 
   async 'lists, sorts and filters services without waiting for the origin'() {
-    await page.route('**/api/page?view=origin*', () => {});
+    const held = new Promise((resolve) => page.route(ORIGIN_REQUEST, resolve));
     await page.goto(`${base}/`).then(shown);
+    await held;
     await shows('#origins', 'Searching');
     await page.getByRole('button', { name: 'Service', exact: true }).click();
     await shows('tbody tr', 'accounts');
@@ -133,7 +135,7 @@ const scenarios = {
     await page.getByRole('link', { name: 'Refresh' }).click().then(shown);
     assert.deepEqual([param('filter'), param('sort')], ['POST', '1']);
     await shows('tbody tr:visible', 'postgres');
-    await page.unroute('**/api/page?view=origin*');
+    await page.unroute(ORIGIN_REQUEST);
     await enter('#search', 'checkout');
     assert.equal(param('service'), 'checkout');
   },
@@ -207,8 +209,7 @@ const scenarios = {
   },
 
   async 'moves no chart during a drag'() {
-    const origin = '**/api/page?*view=origin*';
-    const asked = new Promise((resolve) => page.route(origin, resolve));
+    const asked = new Promise((resolve) => page.route(ORIGIN_REQUEST, resolve));
     await page.goto(`${base}/?service=payment`).then(shown);
     const route = await asked;
     const response = await route.fetch();
@@ -217,7 +218,7 @@ const scenarios = {
       await page.locator('#origins:not(:has(.queries:empty))').waitFor(); // the page has read the response
     });
     await shows('.summary', 'that took more than');
-    await page.unroute(origin);
+    await page.unroute(ORIGIN_REQUEST);
   },
 
   async 'keeps an environment from one view to the next'() {
