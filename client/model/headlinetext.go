@@ -97,6 +97,7 @@ func (h *Headline) margin() string {
 	isLimited := func(component string) bool { return h.limited[component] != nil }
 	exhausted := slices.DeleteFunc(slices.Clone(h.exhausted), isLimited)
 	tight := slices.DeleteFunc(slices.Clone(h.NoMargin), isLimited)
+	limited := slices.Sorted(maps.Keys(h.limited))
 	switch {
 	case h.Writes.threatened(), h.Queries.threatened(), h.parts == 0, len(h.Stalls) > 0:
 		return ""
@@ -107,13 +108,25 @@ func (h *Headline) margin() string {
 	case h.noneMayStop, h.isHeld:
 		return ", but cannot lose " + none + " process"
 	case len(tight) > 0:
-		return ", but cannot lose any " + enumerate(tight, "or")
-	case len(h.NoMargin) > 0:
-		return ", but " + h.limited[h.NoMargin[0]].clause(h.NoMargin[0])
+		return ", but cannot lose any " + enumerate(tight, "or") + someOf(", nor some ", limited)
+	case len(limited) > 0:
+		return ", but " + h.limited[limited[0]].clause(limited[0]) + someOf(", and cannot lose some ", limited[1:])
 	case h.sound == product.Writes|product.Queries && !h.isDoubtful:
 		return ", and can lose " + one + " process"
 	}
 	return ""
+}
+
+// someOf names components in the plural after a prefix. It is "" without components.
+func someOf(prefix string, components []string) string {
+	if len(components) == 0 {
+		return ""
+	}
+	var nouns []string
+	for _, component := range components {
+		nouns = append(nouns, humanize.Noun(2, component))
+	}
+	return prefix + enumerate(nouns, "or")
 }
 
 // clause says which instances may stop, where only some may. noun names them.

@@ -106,6 +106,8 @@ func (pr *Prober) probe(ctx context.Context, views []*model.Snapshot, failed map
 	if pr.Pods != nil || pr.Patient { // on a platform, each connection passes through its API server
 		timeout = patientProbe
 	}
+	ctx, closeConnections := pr.Net.Reusing(ctx)
+	defer closeConnections()
 	r := &round{prober: pr, views: views, nodes: source.RunningNodes(views), route: routeTo(views),
 		timeout: min(timeout, pr.Net.Timeout), retries: map[string]func(context.Context) bool{}}
 	r.Failed, r.Stores, r.at = map[string]model.Contact{}, map[string]string{}, time.Now()
@@ -120,12 +122,13 @@ func (pr *Prober) probe(ctx context.Context, views []*model.Snapshot, failed map
 		clear(r.Failed)
 	}
 	slices.SortFunc(r.Processes, func(a, b *model.Process) int { return cmp.Compare(a.Name, b.Name) })
-	var reading sync.WaitGroup
+	var reading sync.WaitGroup // each of these steps writes other fields
 	reading.Go(func() { r.readProgress(ctx) })
-	r.readTraffic(ctx)
+	reading.Go(func() { r.readTraffic(ctx) })
+	reading.Go(func() { r.readOverrides(ctx) })
+	reading.Go(func() { r.readLeases(ctx) })
+	reading.Go(func() { r.readGuard(ctx) })
 	reading.Wait()
-	r.readOverrides(ctx)
-	r.readLeases(ctx)
 	r.readDepartures(ctx)
 	r.findVanished(ctx)
 	found := r.Findings // a copy, which does not retain the views

@@ -84,6 +84,7 @@ func (pr *Prober) notReady(ctx context.Context, base string, clock *model.Clock)
 	defer resp.Body.Close()
 	date, _ := http.ParseTime(resp.Header.Get("Date")) // without it, the clock is unknown
 	*clock = model.ClockOf(date, time.Now())
+	body, _ := io.ReadAll(io.LimitReader(resp.Body, transport.MaxReason)) // the status decides
 	switch {
 	case resp.Request.URL.Path != ready.Path:
 		return "", errors.New("/ready is redirected")
@@ -92,8 +93,7 @@ func (pr *Prober) notReady(ctx context.Context, base string, clock *model.Clock)
 	case resp.StatusCode != http.StatusServiceUnavailable:
 		return "", fmt.Errorf("get %s/ready: status %d", base, resp.StatusCode)
 	}
-	body, _ := io.ReadAll(io.LimitReader(resp.Body, transport.MaxReason)) // the status decides
-	first, _, _ := strings.Cut(string(body), "\n")                        // further lines come in random order
+	first, _, _ := strings.Cut(string(body), "\n") // further lines come in random order
 	if reason := strings.TrimSuffix(transport.OneLine(first), ":"); reason != "" {
 		return reason, nil
 	}

@@ -218,6 +218,12 @@ func (r *round) readLeases(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, r.timeout)
 	defer cancel()
 	r.prober.Leases.Collect(ctx, r.nodes, &r.Probes)
+}
+
+// readGuard reads the state, the handovers and the last refusal of the platform's guard.
+func (r *round) readGuard(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, r.timeout)
+	defer cancel()
 	if r.prober.Refusal != nil {
 		r.Refusal = r.prober.Refusal(ctx)
 	}

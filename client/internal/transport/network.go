@@ -30,9 +30,11 @@ const (
 	// maxPage bounds one HTTP response, and maxDocument one of tempod's ring API.
 	maxPage     = 64 << 20
 	maxDocument = 1 << 20
+	// maxIdle bounds the connections that wait for their next request.
+	maxIdle = 128
 )
 
-// Network sends requests to the processes of one cluster. It keeps no connections between them.
+// Network sends requests to the processes of one cluster. It keeps connections only within [Network.Reusing].
 type Network struct {
 	// Label and TLS are the settings of gossip.
 	Label string
@@ -62,7 +64,7 @@ type passKey struct {
 // NewHTTPClient returns a client that connects through a tunnel or, if that is nil, as the environment says.
 func NewHTTPClient(conf security.Outgoing, timeout time.Duration,
 	tunnel func(context.Context, string) (net.Conn, error)) *http.Client {
-	t := &http.Transport{Proxy: http.ProxyFromEnvironment, DisableKeepAlives: true}
+	t := &http.Transport{Proxy: http.ProxyFromEnvironment, MaxIdleConns: maxIdle, IdleConnTimeout: DefaultTimeout}
 	if tunnel != nil {
 		t.Proxy = nil
 		t.DialContext = func(ctx context.Context, _, addr string) (net.Conn, error) { return tunnel(ctx, addr) }
@@ -109,12 +111,21 @@ func (n *Network) callNode(
 	return &report, nil
 }
 
+type reusingKey struct{}
+
+// Reusing returns a context whose HTTP requests share their connections, until end is called. Each new connection
+// costs a round trip, and several more with TLS or through Kubernetes.
+func (n *Network) Reusing(ctx context.Context) (_ context.Context, end func()) {
+	return context.WithValue(ctx, reusingKey{}, true), n.HTTP.CloseIdleConnections
+}
+
 // Do sends an HTTP request without a body. The caller closes the body of the response.
 func (n *Network) Do(ctx context.Context, method, url string, header http.Header) (*http.Response, error) {
 	req, err := http.NewRequestWithContext(ctx, method, url, nil)
 	if err != nil {
 		return nil, err
 	}
+	req.Close = ctx.Value(reusingKey{}) == nil
 	maps.Copy(req.Header, header)
 	if pass, ok := passes.Load(passKey{n.Label, req.URL.Host, req.URL.Scheme == "https"}); ok {
 		req.Header.Set(ringapi.PassHeader, pass.(string))
@@ -131,6 +142,7 @@ func (n *Network) Get(ctx context.Context, addr string) ([]byte, error) {
 	}
 	defer resp.Body.Close()
 	if resp.StatusCode != http.StatusOK {
+		_, _ = io.CopyN(io.Discard, resp.Body, maxDocument) // a connection is reused only after its whole response
 		return nil, fmt.Errorf("get %s: %s", addr, naming.Printable(resp.Status))
 	}
 	body, err := io.ReadAll(io.LimitReader(resp.Body, maxPage+1))

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
+	"github.com/ringctl/ringctl/internal/cluster/product"
 	"github.com/ringctl/ringctl/internal/support/security"
 )
 
@@ -328,6 +329,8 @@ func (d Dialer) closedHint() string {
 	label := fmt.Sprintf("the cluster probably has another label than %q", d.Label)
 	if d.Label == "" {
 		label = "the cluster probably has a label, and none was given"
+	} else if d.Label == product.Own().DefaultLabel { // ringctl tries that one unasked
+		label = "the cluster probably has a label of its own"
 	}
 	if d.TLS == nil {
 		return label + ", or it requires TLS, with the cluster secret or certificates"

@@ -41,7 +41,7 @@ func (c *Connection) ConfigWithLabel(ctx context.Context) (client.Config, error)
 	for _, seed := range cfg.Seeds {
 		addrs, _ := gossip.Resolve(ctx, seed) // the command reports the error
 		for _, addr := range addrs {
-			if label, found := findLabel(ctx, cfg, addr, labels); found {
+			if label, found := findLabel(ctx, cfg, addr, labels[0], labels[1]); found {
 				cfg.Label = label
 				return cfg, nil
 			}
@@ -50,15 +50,13 @@ func (c *Connection) ConfigWithLabel(ctx context.Context) (client.Config, error)
 	return cfg, nil
 }
 
-// findLabel returns the first label that a member accepts.
-func findLabel(ctx context.Context, cfg client.Config, addr string, labels []string) (string, bool) {
-	for _, label := range labels {
-		d := gossip.Dialer{Label: label, Timeout: searchTimeout, TLS: cfg.TLS, Dial: cfg.Dial}
-		if err := d.Ping(ctx, addr); err == nil {
-			return label, true
-		} else if !errors.Is(err, gossip.ErrRefused) {
-			break
-		}
+// findLabel tries the first of two labels at a member. If the member refuses it, the second one needs no try, because
+// the command reports a refusal itself.
+func findLabel(ctx context.Context, cfg client.Config, addr, first, second string) (label string, found bool) {
+	d := gossip.Dialer{Label: first, Timeout: searchTimeout, TLS: cfg.TLS, Dial: cfg.Dial}
+	err := d.Ping(ctx, addr)
+	if errors.Is(err, gossip.ErrRefused) {
+		return second, true
 	}
-	return "", false
+	return first, err == nil
 }
