@@ -5,7 +5,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/client/internal/rules/nodematch"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
 	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 )
@@ -83,8 +82,8 @@ func Build(v *gossip.View, o Options) *Snapshot {
 		s.Unauthenticated = s.Unauthenticated || p.Config.acceptsAnyNode()
 	}
 	s.ClockSkew = c.clockSkew(o.Now)
-	status := func(n *wire.Node) nodematch.Status { return statusOf(n, failed) }
-	nodes := &nodeIndex{nodematch.NewIndex(v.Nodes, status, c.rings), newPodIndex(o.Pods)}
+	status := func(n *wire.Node) nodeStatus { return statusOf(n, failed) }
+	nodes := &nodeIndex{newNodeMatcher(v.Nodes, status, c.rings), newPodIndex(o.Pods)}
 	s.fillRings(keys, nodes, reuse)
 	s.linkNodes(nodes)
 	s.fillComponents(nodes.pods, failed)

@@ -4,9 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-
-	"github.com/ringctl/ringctl/client/internal/rules/batch"
-	"github.com/ringctl/ringctl/client/internal/rules/ringkeys"
 )
 
 // StopRequest names the instances that should stop together.
@@ -119,7 +116,7 @@ func CanStop(views []*Snapshot, req StopRequest) (*StopResult, error) {
 	if req.NoBatch {
 		return res, nil
 	}
-	res.Batch = batch.Largest(asked, limit, func(ids []string) bool {
+	res.Batch = largestBatch(asked, limit, func(ids []string) bool {
 		reasons, _ := checks.judge(ids)
 		return len(reasons) == 0
 	})
@@ -181,7 +178,7 @@ func (s *stopChecks) addView(v *Snapshot, ownLease string, asked set) {
 	for i := range v.Nodes {
 		n := &v.Nodes[i]
 		for _, entry := range n.Instances {
-			if id := ringkeys.LastPart(entry); asked[id] {
+			if id := lastPartOfKey(entry); asked[id] {
 				s.instances[n.Name] = including(s.instances[n.Name], id)
 			}
 		}

@@ -5,8 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ringctl/ringctl/client/internal/rules/nodematch"
-	"github.com/ringctl/ringctl/client/internal/rules/ringkeys"
 	"github.com/ringctl/ringctl/internal/cluster/product"
 )
 
@@ -143,7 +141,7 @@ func (s *Snapshot) hasRingOf(component string) bool {
 // ProcessID returns the ID of the node's instances, or else its name without the random suffix.
 func (n *Node) ProcessID() string {
 	if len(n.Instances) > 0 {
-		return ringkeys.LastPart(n.Instances[0])
+		return lastPartOfKey(n.Instances[0])
 	}
 	return cmp.Or(Printable(n.Instance), TrimNodeSuffix(n.Name))
 }
@@ -171,7 +169,7 @@ func (c *census) addNodes(failed map[string]Contact) {
 		status := statusOf(raw, failed)
 		p := ComponentProcess{ID: n.ProcessID(), Addr: n.Addr, Pod: c.pods.find(n.ProcessID(), n.Addr)}
 		hasResponded := responded[n.Addr] || responded[p.ID]
-		if n.Guest || status == nodematch.Left || hasResponded {
+		if n.Guest || status == nodeLeft || hasResponded {
 			continue
 		}
 		p.judge(status)
@@ -180,7 +178,7 @@ func (c *census) addNodes(failed map[string]Contact) {
 			found.target = p.Pod.Component
 		}
 		c.candidates = append(c.candidates, found)
-		c.unread = c.unread || status == nodematch.Alive
+		c.unread = c.unread || status == nodeAlive
 	}
 }
 
@@ -191,7 +189,7 @@ func (c *census) addExpected() {
 		p := ComponentProcess{ID: e.ID(), Addr: e.Addr, Pod: c.pods.find(e.Pod, "")}
 		status, known := contactStatus[probes.Failed[e.Addr]]
 		if !known {
-			status = nodematch.Unknown
+			status = nodeUnknown
 		}
 		p.judge(status)
 		if p.Pod != nil && p.Pod.Status != "Running" {
@@ -204,7 +202,7 @@ func (c *census) addExpected() {
 }
 
 // judge sets the health of a process that has not described itself.
-func (p *ComponentProcess) judge(status nodematch.Status) {
+func (p *ComponentProcess) judge(status nodeStatus) {
 	switch result := judgeNode(status); {
 	case result.serves:
 		p.Health = HealthUnknown

@@ -5,7 +5,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/ringctl/ringctl/client/internal/rules/keyspace"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/support/humanize"
 )
@@ -17,14 +16,14 @@ type CopyShare struct {
 }
 
 // sharesOf returns the counts as shares of their sum, the most copies first.
-func sharesOf(c keyspace.CopyCounts) (out []CopyShare) {
+func sharesOf(c copyCounts) (out []CopyShare) {
 	var total uint64
 	for _, keys := range c {
 		total += keys
 	}
 	for healthy, keys := range slices.Backward(c) {
 		if keys > 0 {
-			out = append(out, CopyShare{healthy, keyspace.Rounded(100 * float64(keys) / float64(total))})
+			out = append(out, CopyShare{healthy, roundedPercent(100 * float64(keys) / float64(total))})
 		}
 	}
 	return out
@@ -50,7 +49,7 @@ func (r *Ring) copiesOf(placed *ring.Ring) []CopyShare {
 		return nil
 	}
 	failed := set{}.with(r.idsWhere(func(i *Instance) bool { return !r.IsHealthyCopy(i) })...)
-	var counts keyspace.CopyCounts
+	var counts copyCounts
 	for keys, owners := range placed.Ranges(ring.Reporting) {
 		healthy := len(owners)
 		for _, o := range owners {
@@ -58,7 +57,7 @@ func (r *Ring) copiesOf(placed *ring.Ring) []CopyShare {
 				healthy--
 			}
 		}
-		counts.Add(healthy, keyspace.KeysIn(keys))
+		counts.Add(healthy, keysIn(keys))
 		if len(failed) == 0 { // all keys have equally many owners
 			break
 		}

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ringctl/ringctl/client/internal/rules/escape"
+	"github.com/ringctl/ringctl/client/internal/escape"
 	"github.com/ringctl/ringctl/internal/cluster/gossip"
 	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/partition"

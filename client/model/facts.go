@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/client/internal/rules/keyspace"
 	"github.com/ringctl/ringctl/internal/cluster/product"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/support/humanize"
@@ -191,7 +190,7 @@ func (s *Snapshot) placements(r *Ring) []*ring.Ring {
 	for _, factor := range factors {
 		for _, aware := range r.possible.zoneAware {
 			cfg := ring.Config{ReplicationFactor: factor, ZoneAwareness: aware, ExcludedZones: r.reported.excluded}
-			placed := keyspace.NewRing(s.contents.rings[r.Key], cfg)
+			placed := placedRing(s.contents.rings[r.Key], cfg)
 			strategies := r.strategies(factor)
 			if !s.Probed() {
 				strategies = strategies[:1]

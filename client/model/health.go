@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/client/internal/rules/nodematch"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
@@ -46,8 +45,8 @@ const (
 )
 
 // contactStatus has the contacts that say something about a node.
-var contactStatus = map[Contact]nodematch.Status{
-	Refused: nodematch.Refused, Unanswered: nodematch.Unanswered, Unresponsive: nodematch.Unresponsive,
+var contactStatus = map[Contact]nodeStatus{
+	Refused: nodeRefused, Unanswered: nodeUnanswered, Unresponsive: nodeUnresponsive,
 }
 
 // assessment is the health of an instance with the deciding evidence.
@@ -61,23 +60,23 @@ type assessment struct {
 }
 
 // judgeNode judges the state of an instance's node.
-func judgeNode(s nodematch.Status) assessment {
+func judgeNode(s nodeStatus) assessment {
 	switch s {
-	case nodematch.Refused:
+	case nodeRefused:
 		return assessment{health: Unhealthy, ended: true, evidence: "connection refused"}
-	case nodematch.Unresponsive:
+	case nodeUnresponsive:
 		return assessment{health: Unhealthy, evidence: "it hangs or is cut off"}
-	case nodematch.Dead:
+	case nodeDead:
 		return assessment{health: Unhealthy, evidence: "gossip reports its node as dead"}
-	case nodematch.Left:
+	case nodeLeft:
 		return assessment{health: Unhealthy, ended: true, evidence: "its node has left the cluster"}
-	case nodematch.Absent:
+	case nodeAbsent:
 		return assessment{health: HealthUnknown, unknown: true, evidence: "no gossip node has its name or address"}
-	case nodematch.Unanswered:
+	case nodeUnanswered:
 		return assessment{health: HealthUnknown, unknown: true, evidence: "its node does not respond"}
-	case nodematch.Suspect:
+	case nodeSuspect:
 		return assessment{health: HealthUnknown, unknown: true, evidence: "gossip suspects its node"}
-	case nodematch.Alive:
+	case nodeAlive:
 		return assessment{health: Healthy, serves: true, evidence: "fresh heartbeat, node alive"}
 	default:
 		return assessment{health: Healthy, serves: true, evidence: "fresh heartbeat"}
@@ -85,7 +84,7 @@ func judgeNode(s nodematch.Status) assessment {
 }
 
 // judgeInstance judges an instance on its heartbeat and its node.
-func judgeInstance(i *ring.Instance, node nodematch.Status, now time.Time, timeout time.Duration) assessment {
+func judgeInstance(i *ring.Instance, node nodeStatus, now time.Time, timeout time.Duration) assessment {
 	switch i.HeartbeatState(now, timeout) {
 	case ring.Fresh: // the node decides
 	case ring.Stale:
@@ -95,7 +94,7 @@ func judgeInstance(i *ring.Instance, node nodematch.Status, now time.Time, timeo
 		return assessment{health: Unhealthy, evidence: fmt.Sprintf("heartbeat older than %s", timeout)}
 	case ring.Future:
 		j := judgeNode(node)
-		if node == nodematch.Unknown { // the heartbeat proves nothing
+		if node == nodeUnknown { // the heartbeat proves nothing
 			j = assessment{unknown: true, evidence: "heartbeat in the future"}
 		}
 		j.health = Future
@@ -106,7 +105,7 @@ func judgeInstance(i *ring.Instance, node nodematch.Status, now time.Time, timeo
 
 // HeartbeatHealth judges the heartbeat of an entry alone.
 func HeartbeatHealth(i *ring.Instance, now time.Time, timeout time.Duration) Health {
-	return judgeInstance(i, nodematch.Unknown, now, timeout).health
+	return judgeInstance(i, nodeUnknown, now, timeout).health
 }
 
 // looksHealthy reports whether the entry of an instance has a fresh heartbeat and is ACTIVE, so that other processes

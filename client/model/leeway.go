@@ -5,8 +5,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-
-	"github.com/ringctl/ringctl/client/internal/rules/batch"
 )
 
 // Leeway says which of the serving instances of a ring [CanStop] allows to stop in one view. Every statement about what
@@ -195,12 +193,12 @@ func (s *Snapshot) countAny(r *Ring, l *Leeway) {
 		}
 	}
 	if r.ZoneAware && len(zones) <= mostCombined {
-		l.AnyZones = batch.Any(zones, limit, func(some []string) bool { return s.mayStop(r, r.servingIn(some...)) })
+		l.AnyZones = largestOfAny(zones, limit, func(some []string) bool { return s.mayStop(r, r.servingIn(some...)) })
 	}
 	l.Any = l.AnyZones
 	if l.Any < limit {
-		sample := batch.Spread(l.MayStop, mostCombined)
-		l.Any = max(batch.Any(sample, limit, func(some []string) bool { return s.mayStop(r, some) }), l.AnyZones, 1)
+		sample := evenSample(l.MayStop, mostCombined)
+		l.Any = max(largestOfAny(sample, limit, func(some []string) bool { return s.mayStop(r, some) }), l.AnyZones, 1)
 	}
 }
 
@@ -279,7 +277,7 @@ func (s *Snapshot) OwnersToSpare(r *PartitionRing, p *Partition) *int {
 		return !ok || !i.serves
 	})
 	slices.Sort(ids)
-	spare := batch.Any(ids, *cmp.Or(p.CanLose, new(len(ids))), func(some []string) bool {
+	spare := largestOfAny(ids, *cmp.Or(p.CanLose, new(len(ids))), func(some []string) bool {
 		if len(some) == 1 {
 			_, allowed := slices.BinarySearch(l.MayStop, some[0])
 			return allowed

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/client/internal/rules/keyspace"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/spans/trace"
@@ -109,7 +108,7 @@ func (s *Snapshot) lookupInstances(r *Ring, req LookupRequest) Placement {
 		p.add(r, i.ID)
 	}
 	for _, op := range []ring.Operation{ring.Read, ring.Reporting} { // also those that should store it, in any state
-		for _, id := range keyspace.ReplicasOf(keyspace.AllHealthy(lookup), req.Key, op) {
+		for _, id := range replicasOf(allHealthy(lookup), req.Key, op) {
 			p.add(r, id)
 		}
 	}

@@ -1,34 +1,33 @@
 package model
 
 import (
-	"github.com/ringctl/ringctl/client/internal/rules/nodematch"
 	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 )
 
 // nodeIndex finds the gossip node and the pod of a ring instance.
 type nodeIndex struct {
-	*nodematch.Index
+	*nodeMatcher
 	pods podIndex
 }
 
-func statusOf(n *wire.Node, failed map[string]Contact) nodematch.Status {
+func statusOf(n *wire.Node, failed map[string]Contact) nodeStatus {
 	switch n.State {
 	case wire.NodeDead:
-		return nodematch.Dead
+		return nodeDead
 	case wire.NodeLeft:
-		return nodematch.Left
+		return nodeLeft
 	case wire.NodeAlive, wire.NodeSuspect: // failed connections say more
 	}
 	status, known := contactStatus[failed[n.Addr]]
 	switch {
-	case status == nodematch.Unanswered && n.State == wire.NodeSuspect: // the cluster is the witness
-		return nodematch.Unresponsive
+	case status == nodeUnanswered && n.State == wire.NodeSuspect: // the cluster is the witness
+		return nodeUnresponsive
 	case known:
 		return status
 	case n.State == wire.NodeSuspect:
-		return nodematch.Suspect
+		return nodeSuspect
 	}
-	return nodematch.Alive
+	return nodeAlive
 }
 
 // linkNodes lists the ring entries of each gossip node.
@@ -40,7 +39,7 @@ func (s *Snapshot) linkNodes(x *nodeIndex) {
 			in := &r.Instances[k]
 			nodes := x.Find(in.ID, in.Addr)
 			if p := in.process; p != nil && p.Node != "" && len(p.Instances) == 0 {
-				nodes = []nodematch.Node{{Name: p.Name}}
+				nodes = []matchedNode{{Name: p.Name}}
 			}
 			for _, n := range nodes {
 				entries[n.Name] = append(entries[n.Name], r.Key+"/"+in.ID)
@@ -51,10 +50,3 @@ func (s *Snapshot) linkNodes(x *nodeIndex) {
 		s.Nodes[i].Instances = entries[s.Nodes[i].Name]
 	}
 }
-
-// TrimNodeSuffix removes the random suffix that most products add to a gossip name at each start: "ingester-0-1a2b3c4d"
-// becomes "ingester-0".
-func TrimNodeSuffix(name string) string { return nodematch.TrimNodeSuffix(name) }
-
-// IsGuest reports whether a gossip name belongs to a temporary observer.
-func IsGuest(name string) bool { return nodematch.IsGuest(name) }

@@ -3,7 +3,6 @@ package model
 import (
 	"time"
 
-	"github.com/ringctl/ringctl/client/internal/rules/keyspace"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
@@ -11,7 +10,7 @@ import (
 // in which the ring has the same entries and the same health.
 type Overlaps struct {
 	ids []string
-	of  keyspace.Overlaps
+	of  keyOverlaps
 	// readable is the ring of queries without its failed instances; nil if queries do not need the whole ring.
 	readable *ring.Ring
 	at       time.Time
@@ -43,9 +42,9 @@ func (s *Snapshot) Overlaps(r *Ring) *Overlaps {
 	}
 	cfg := s.contents.configs[r.Key]
 	cfg.HeartbeatTimeout = 0 // the health of the instances decides
-	whole := keyspace.NewRing(s.contents.rings[r.Key], cfg)
+	whole := placedRing(s.contents.rings[r.Key], cfg)
 	o := &Overlaps{ids: r.idsWhere(func(*Instance) bool { return true }), at: s.At}
-	o.of = keyspace.NewOverlaps(len(o.ids))
+	o.of = newKeyOverlaps(len(o.ids))
 	number := make(map[string]int, len(o.ids))
 	healthy := make([]bool, len(o.ids))
 	for n, id := range o.ids {
@@ -69,7 +68,7 @@ func (s *Snapshot) Overlaps(r *Ring) *Overlaps {
 		if r.Kind != KindReads {
 			need = placed.Need(len(owners))
 		}
-		o.of.AddRange(numbers, healthy, need, cfg.ReplicationFactor, keyspace.KeysIn(keys))
+		o.of.AddRange(numbers, healthy, need, cfg.ReplicationFactor, keysIn(keys))
 	}
 	return o
 }
@@ -80,7 +79,7 @@ func (o *Overlaps) Margin(n int) int { return o.of[n].Margin }
 // Of returns the overlap of the n-th instance of the ring.
 func (o *Overlaps) Of(n int) Overlap {
 	of := &o.of[n]
-	out := Overlap{Copies: sharesOf(of.Copies), Lost: keyspace.Rounded(100 * float64(of.Lost) / keyspace.Size)}
+	out := Overlap{Copies: sharesOf(of.Copies), Lost: roundedPercent(100 * float64(of.Lost) / keysOfRing)}
 	for peer, id := range o.ids {
 		if peer != n && of.Peers.Has(peer) {
 			out.Peers = append(out.Peers, id)

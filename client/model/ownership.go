@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ringctl/ringctl/client/internal/rules/keyspace"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
@@ -15,7 +14,7 @@ func (s *Snapshot) Placement(r *Ring) *ring.Ring {
 	if s.contents == nil || s.contents.rings[r.Key] == nil {
 		return nil
 	}
-	return r.placing(keyspace.NewRing(s.contents.rings[r.Key], s.contents.configs[r.Key]))
+	return r.placing(placedRing(s.contents.rings[r.Key], s.contents.configs[r.Key]))
 }
 
 // placing returns the part of a ring that receives keys. A ring that only divides work has one copy of each key.
@@ -39,7 +38,7 @@ func holdingsOf(placing *ring.Ring) holdings {
 	byZone := map[string][]float64{}
 	for n, keys := range placing.Holdings() {
 		if i := &placing.Instances()[n]; len(i.Tokens) > 0 {
-			h.byID[i.ID] = keyspace.Rounded(100 * float64(keys) / keyspace.Size)
+			h.byID[i.ID] = roundedPercent(100 * float64(keys) / keysOfRing)
 			all = append(all, h.byID[i.ID])
 			byZone[i.Zone] = append(byZone[i.Zone], h.byID[i.ID])
 		}

@@ -5,8 +5,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/client/internal/rules/keyspace"
-	"github.com/ringctl/ringctl/client/internal/rules/ringkeys"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/product"
 )
@@ -71,7 +69,7 @@ func (s *Snapshot) fillPartitions(r *PartitionRing, d *partition.Desc, p ringSet
 	r.Hash = d.TopologyHash().String()
 	r.States = map[string]int{}
 	r.HeartbeatTimeout = Duration(p.HeartbeatTimeout)
-	r.InstanceRing = ringkeys.OfOwners(r.Key, product.Named(r.Product).Partitions(r.Key).Owners,
+	r.InstanceRing = ringOfOwners(r.Key, product.Named(r.Product).Partitions(r.Key).Owners,
 		ownerInstances(d), s.instanceIDs())
 	instances, found := s.Ring(r.InstanceRing)
 	if found {
@@ -81,9 +79,9 @@ func (s *Snapshot) fillPartitions(r *PartitionRing, d *partition.Desc, p ringSet
 	built := partition.New(d)
 	owned := map[int32]float64{}
 	for _, o := range built.Ownership() {
-		owned[o.ID] = keyspace.Rounded(o.Percent)
+		owned[o.ID] = roundedPercent(o.Percent)
 	}
-	traffic := keyspace.TrafficOf(d)
+	traffic := trafficOf(d)
 	byPartition := map[int32][]Owner{}
 	byID := map[string]*Instance{}
 	if found {

@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"time"
-
-	"github.com/ringctl/ringctl/client/internal/rules/keyspace"
 )
 
 // MaxPendingAge bounds how long a new partition may be PENDING. It becomes ACTIVE within seconds once it has its owners, and
@@ -115,7 +113,7 @@ func withPartition(q *Quorum, operation string, p *Partition, owners ownerCount)
 	q.Unknown = (q.OK || q.Unknown) && p.Verdict == Unknown
 	q.OK = false
 	q.RangesWithout = q.RangesWithout + 1
-	q.Without = min(keyspace.Rounded(q.Without+p.Traffic), 100)
+	q.Without = min(roundedPercent(q.Without+p.Traffic), 100)
 	if operation == "read" {
 		q.Without = 100
 	}

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ringctl/ringctl/client/internal/rules/escape"
+	"github.com/ringctl/ringctl/client/internal/escape"
 	"github.com/ringctl/ringctl/internal/cluster/partition"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/support/shell"

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/client/internal/rules/nodematch"
 	"github.com/ringctl/ringctl/internal/cluster/product"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 	"github.com/ringctl/ringctl/internal/cluster/ringapi"
@@ -64,7 +63,7 @@ func (p *Probes) running(role string) []*Process {
 // hostsAny reports whether an instance of a ring is at the host of a process that has responded.
 func (p *Probes) hostsAny(d *ring.Desc) bool {
 	return d != nil && slices.ContainsFunc(slices.Collect(maps.Values(d.Instances)), func(i ring.Instance) bool {
-		host := nodematch.HostOf(i.Addr)
+		host := hostOf(i.Addr)
 		return slices.ContainsFunc(p.Processes, func(process *Process) bool { return process.Host == host })
 	})
 }

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/client/internal/rules/keyspace"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
@@ -71,10 +70,10 @@ func anyReplica(r *ring.Ring, now time.Time) *Quorum {
 		return q
 	}
 	slices.Sort(tokens)
-	all := keyspace.AllHealthy(r)
+	all := allHealthy(r)
 	lost := uint32(0)
 	for n, token := range tokens {
-		replicas := keyspace.ReplicasOf(all, token-1, ring.Reporting)
+		replicas := replicasOf(all, token-1, ring.Reporting)
 		alive := 0
 		for _, id := range replicas {
 			if healthy[id] {

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/client/internal/rules/nodematch"
 	"github.com/ringctl/ringctl/internal/cluster/product"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
@@ -57,7 +56,7 @@ type instanceJudge struct {
 }
 
 // assessHeartbeat judges an instance by its heartbeat and its gossip node.
-func (j *instanceJudge) assessHeartbeat(entry *ring.Instance, node nodematch.Status) assessment {
+func (j *instanceJudge) assessHeartbeat(entry *ring.Instance, node nodeStatus) assessment {
 	now := j.options.Now
 	result := judgeInstance(entry, node, now, j.timeout)
 	hasFailed := !result.serves && !result.unknown
@@ -65,7 +64,7 @@ func (j *instanceJudge) assessHeartbeat(entry *ring.Instance, node nodematch.Sta
 		result = assessment{health: HealthUnknown, unknown: true,
 			evidence: fmt.Sprintf("heartbeat older than %s, but the timeout could not be read", j.timeout)}
 	}
-	if node == nodematch.Absent && result.unknown && now.Sub(UnixTime(entry.Timestamp)) > forgottenAfter {
+	if node == nodeAbsent && result.unknown && now.Sub(UnixTime(entry.Timestamp)) > forgottenAfter {
 		return assessment{health: Unhealthy, evidence: "it sends no heartbeats, and gossip has forgotten its node"}
 	}
 	return result
@@ -93,7 +92,7 @@ func (j *instanceJudge) judge(id string, entry *ring.Instance) Instance {
 		if result.serves {
 			result = p.assessUnready(j.ring)
 		}
-	case j.options.AssumeReady && node == nodematch.Alive:
+	case j.options.AssumeReady && node == nodeAlive:
 		readiness = ReadinessGiven
 	case result.serves:
 		result.evidence += ", readiness unknown"
@@ -159,7 +158,7 @@ func (j *instanceJudge) separateAddresses() {
 	}
 	for addr, all := range shared {
 		there := slices.DeleteFunc(slices.Clone(all), func(i *Instance) bool {
-			isHere := func(n nodematch.Node) bool { return n.Host == nodematch.HostOf(addr) }
+			isHere := func(n matchedNode) bool { return n.Host == hostOf(addr) }
 			return !slices.ContainsFunc(j.nodes.Named(i.ID, addr), isHere)
 		})
 		for _, i := range all {
@@ -185,19 +184,19 @@ func (i *Instance) fail(health Health, evidence string) {
 }
 
 // refine corrects the status of an instance's node by the result of its probe.
-func (j *instanceJudge) refine(node nodematch.Status, p *Process, addr string) nodematch.Status {
-	isUndecided := node == nodematch.Unknown || node == nodematch.Absent || node == nodematch.Unanswered
+func (j *instanceJudge) refine(node nodeStatus, p *Process, addr string) nodeStatus {
+	isUndecided := node == nodeUnknown || node == nodeAbsent || node == nodeUnanswered
 	switch failed := j.options.Probes.Failed[addr]; {
 	case p != nil && (isUndecided || !j.gossiped):
-		return nodematch.Alive
+		return nodeAlive
 	case p != nil:
 		return node
 	case failed == Refused || failed == Unresponsive:
 		return contactStatus[failed]
-	case failed == Unanswered && (node < nodematch.Unanswered || !j.gossiped):
-		return nodematch.Unanswered
-	case node == nodematch.Absent && !j.gossiped:
-		return nodematch.Unknown
+	case failed == Unanswered && (node < nodeUnanswered || !j.gossiped):
+		return nodeUnanswered
+	case node == nodeAbsent && !j.gossiped:
+		return nodeUnknown
 	}
 	return node
 }

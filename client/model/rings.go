@@ -5,8 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/client/internal/rules/keyspace"
-	"github.com/ringctl/ringctl/client/internal/rules/ringkeys"
 	"github.com/ringctl/ringctl/internal/cluster/product"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
@@ -20,7 +18,7 @@ func (s *Snapshot) fillRings(keys []string, nodes *nodeIndex, reuse reuse) {
 	if likely == "" && len(s.Products) == 1 {
 		likely = s.Products[0]
 	}
-	short := ringkeys.ShortNames(keys, likely)
+	short := shortNames(keys, likely)
 	unused := func(key, productName string) bool {
 		return slices.Contains(c.options.Unused, key) || probes.unused(short[key]) ||
 			c.shown(key, specOf(productName, key).Unused)
@@ -28,7 +26,7 @@ func (s *Snapshot) fillRings(keys []string, nodes *nodeIndex, reuse reuse) {
 	for i := range s.Rings {
 		r := &s.Rings[i]
 		r.Name = short[r.Key]
-		r.Product = ringkeys.Product(r.Key, likely)
+		r.Product = productOfKey(r.Key, likely)
 		r.described = specOf(r.Product, r.Key)
 		r.knownProduct = known
 		r.Store = probes.Stores[r.Key]
@@ -39,7 +37,7 @@ func (s *Snapshot) fillRings(keys []string, nodes *nodeIndex, reuse reuse) {
 	for i := range s.PartitionRings {
 		r := &s.PartitionRings[i]
 		r.Name = short[r.Key]
-		r.Product = ringkeys.Product(r.Key, likely)
+		r.Product = productOfKey(r.Key, likely)
 		r.Unused = unused(r.Key, r.Product)
 		if !steady || !reuse.partitions(s, r) {
 			s.fillPartitions(r, c.partitions[r.Key], c.settings(r.Key, r.Name, r.Product, known, reuse))
@@ -72,7 +70,7 @@ func (s *Snapshot) fillRing(r *Ring, d *ring.Desc, p ringSettings, nodes *nodeIn
 	}
 	drainsByTokens := r.ingesters().TokenDrain != nil
 	for _, id := range ids {
-		i := keyspace.WithReadOnlyFlag(d.Instances[id])
+		i := withReadOnlyFlag(d.Instances[id])
 		if i.State == ring.Left {
 			r.Tombstones = append(r.Tombstones, TombstoneOf(id, &i))
 			continue
@@ -108,11 +106,11 @@ func (s *Snapshot) fillRing(r *Ring, d *ring.Desc, p ringSettings, nodes *nodeIn
 	r.draft = s.contents.options.Draft
 	if !r.draft {
 		cfg.HeartbeatTimeout = 0 // the health of the instances decides
-		built := keyspace.NewRing(d, cfg)
+		built := placedRing(d, cfg)
 		share := make(map[string]float64, len(r.Instances))
 		writable := built.Writable()
 		for _, o := range writable.Ownership() {
-			share[o.ID] = keyspace.Rounded(o.Percent)
+			share[o.ID] = roundedPercent(o.Percent)
 		}
 		r.fillOwnership(share)
 		r.fillEffectiveOwnership(built)

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/client/internal/rules/keyspace"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
@@ -153,7 +152,7 @@ func (c *scenario) elected() []string {
 	if c.ring.Kind != KindElected {
 		return nil
 	}
-	ids := keyspace.ReplicasOf(keyspace.AllHealthy(c.placed.WithReplicationFactor(c.ring.electors)), 0, ring.Write)
+	ids := replicasOf(allHealthy(c.placed.WithReplicationFactor(c.ring.electors)), 0, ring.Write)
 	slices.Sort(ids)
 	return ids
 }

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ringctl/ringctl/client/internal/rules/keyspace"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
@@ -146,7 +145,7 @@ func (q *Quorum) LostIn(after *Quorum) bool {
 // ServingRing returns the ring for lookups and quorums. Instances that cannot serve count as failed, even if their
 // heartbeats are fresh.
 func (s *Snapshot) ServingRing(r *Ring) *ring.Ring {
-	built := keyspace.NewRing(s.contents.rings[r.Key], s.contents.configs[r.Key])
+	built := placedRing(s.contents.rings[r.Key], s.contents.configs[r.Key])
 	if down := s.contents.down[r.Key]; len(down) > 0 {
 		return built.Down(down...)
 	}
@@ -239,7 +238,7 @@ func (s *Snapshot) outcome(built *ring.Ring) Outcome {
 func loads(before, after *ring.Ring) []Load {
 	byID := map[string]*Load{}
 	for _, o := range before.Writable().Ownership() {
-		byID[o.ID] = &Load{ID: o.ID, Zone: o.Zone, Before: keyspace.Rounded(o.Percent)}
+		byID[o.ID] = &Load{ID: o.ID, Zone: o.Zone, Before: roundedPercent(o.Percent)}
 	}
 	for _, o := range after.Writable().Ownership() {
 		l := byID[o.ID]
@@ -247,7 +246,7 @@ func loads(before, after *ring.Ring) []Load {
 			l = &Load{ID: o.ID, Zone: o.Zone}
 			byID[o.ID] = l
 		}
-		l.After = keyspace.Rounded(o.Percent)
+		l.After = roundedPercent(o.Percent)
 	}
 	out := make([]Load, 0, len(byID))
 	for _, l := range byID {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"path"
 
-	"github.com/ringctl/ringctl/client/internal/ringhistory"
 	"github.com/ringctl/ringctl/client/internal/source"
 	"github.com/ringctl/ringctl/client/internal/transport"
 	"github.com/ringctl/ringctl/client/model"
@@ -20,7 +19,7 @@ func (r *round) readDepartures(ctx context.Context) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, r.timeout)
 	defer cancel()
-	r.Departures, r.histories = map[string]model.Departures{}, map[string]ringhistory.History{}
+	r.Departures, r.histories = map[string]model.Departures{}, map[string]ringHistory{}
 	for key, store := range r.Stores {
 		if store != "etcd" || product.Named("").Ring(key).Ingesters == nil {
 			continue
@@ -32,7 +31,7 @@ func (r *round) readDepartures(ctx context.Context) {
 }
 
 // readHistory continues the history of a ring from the previous round.
-func (r *round) readHistory(ctx context.Context, key string) (h ringhistory.History) {
+func (r *round) readHistory(ctx context.Context, key string) (h ringHistory) {
 	server, stored := r.etcdOf(key)
 	if server == nil || r.LeaseError != "" && r.LeaseStore == server.String() { // it has just failed
 		return h
@@ -65,7 +64,7 @@ func (r *round) etcdOf(key string) (server *transport.KVServer, stored string) {
 	return source.ConfiguredServer(&r.Probes), key
 }
 
-func departuresOf(h ringhistory.History) model.Departures {
+func departuresOf(h ringHistory) model.Departures {
 	out := model.Departures{Since: h.Since}
 	for id, i := range h.Left {
 		out.Left = append(out.Left, model.TombstoneOf(id, &i))

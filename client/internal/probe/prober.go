@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client/internal/leases"
-	"github.com/ringctl/ringctl/client/internal/ringhistory"
 	"github.com/ringctl/ringctl/client/internal/source"
 	"github.com/ringctl/ringctl/client/internal/transport"
 	"github.com/ringctl/ringctl/client/model"
@@ -67,7 +66,7 @@ type Findings struct {
 	// External are the rings that are not gossiped.
 	External []wire.Pair
 	// histories are the past of the rings in etcd, by key. The next round continues them.
-	histories map[string]ringhistory.History
+	histories map[string]ringHistory
 	// samples are the last counters of distributors, by their URL. The next round compares its own with them.
 	samples map[string]sample
 	// work is the same for the processes that upload or merge blocks.

@@ -1,4 +1,4 @@
-package ringhistory_test
+package probe
 
 import (
 	"context"
@@ -8,14 +8,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ringctl/ringctl/client/internal/ringhistory"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
 const (
 	beat   = 5 * time.Second
 	window = 40 * time.Minute
-	// slack is the precision of a departure, and one heartbeat.
+	// slack is the departurePrecision of a departure, and one heartbeat.
 	slack = 30*time.Second + beat
 )
 
@@ -69,7 +68,7 @@ func (s *store) read(_ context.Context, revision int64) ([]byte, int64, error) {
 }
 
 // check compares a history with the departures since its start.
-func (s *store) check(t *testing.T, seed uint64, h ringhistory.History) {
+func (s *store) check(t *testing.T, seed uint64, h ringHistory) {
 	t.Helper()
 	since := s.now.Add(-window)
 	if h.Since.After(since) {
@@ -91,7 +90,7 @@ func TestAgainstAllValues(t *testing.T) {
 	for seed := range uint64(30) {
 		rng := rand.New(rand.NewPCG(seed, 0))
 		s, away := newStore(12), ""
-		var h ringhistory.History
+		var h ringHistory
 		for n := range 1500 {
 			switch id := fmt.Sprint("ingester-", 1+rng.IntN(11)); {
 			case away != "":
@@ -109,7 +108,7 @@ func TestAgainstAllValues(t *testing.T) {
 				continue
 			}
 			if rng.IntN(3) == 0 {
-				h = ringhistory.History{}
+				h = ringHistory{}
 			}
 			var err error
 			if h, err = h.Update(t.Context(), s.read, s.now.Add(-window)); err != nil {
@@ -137,7 +136,7 @@ func storeWithDeparture() *store {
 
 func TestAnUpdateReadsLittle(t *testing.T) {
 	s := storeWithDeparture()
-	var h ringhistory.History
+	var h ringHistory
 	for _, most := range []int{30, 10} {
 		before := s.reads
 		next, err := h.Update(t.Context(), s.read, s.now.Add(-window))
@@ -152,7 +151,7 @@ func TestAnUpdateReadsLittle(t *testing.T) {
 func TestAFailedUpdateIsRepeated(t *testing.T) {
 	s := storeWithDeparture()
 	s.failAt = 10
-	h, err := ringhistory.History{}.Update(t.Context(), s.read, s.now.Add(-window))
+	h, err := ringHistory{}.Update(t.Context(), s.read, s.now.Add(-window))
 	if err == nil || s.now.Sub(h.Since) > time.Minute {
 		t.Errorf("got a history of %s and %v, want less than a minute and an error", s.now.Sub(h.Since), err)
 	}

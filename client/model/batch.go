@@ -1,7 +1,8 @@
-// Package batch searches for the largest set of instances that can stop together.
-package batch
+package model
 
 import "slices"
+
+// This file searches for the largest set of instances that can stop together.
 
 // exactBatch is the number of candidates up to which all subsets are tried, and maxTries bounds the work beyond.
 const (
@@ -9,22 +10,22 @@ const (
 	maxTries   = 400
 )
 
-// Largest finds a largest subset of at most limit ids that ok accepts. ok must accept every subset of an
+// largestBatch finds a largest acceptedSubset of at most limit ids that ok accepts. ok must accept every acceptedSubset of an
 // accepted set.
-func Largest(ids []string, limit int, ok func([]string) bool) []string {
+func largestBatch(ids []string, limit int, ok func([]string) bool) []string {
 	if len(ids) > exactBatch {
 		return growBatch(ids, limit, ok)
 	}
 	for size := min(limit, len(ids)); size > 0; size-- {
-		if b := subset(ids, nil, size, ok); b != nil {
+		if b := acceptedSubset(ids, nil, size, ok); b != nil {
 			return b
 		}
 	}
 	return []string{}
 }
 
-// subset returns the first set of size ids, in order, that ok accepts.
-func subset(ids, chosen []string, size int, ok func([]string) bool) []string {
+// acceptedSubset returns the first set of size ids, in order, that ok accepts.
+func acceptedSubset(ids, chosen []string, size int, ok func([]string) bool) []string {
 	if size == 0 {
 		if ok(chosen) {
 			return slices.Clone(chosen)
@@ -35,7 +36,7 @@ func subset(ids, chosen []string, size int, ok func([]string) bool) []string {
 		return nil
 	}
 	for i := 0; i+size <= len(ids); i++ {
-		if b := subset(ids[i+1:], append(chosen, ids[i]), size-1, ok); b != nil {
+		if b := acceptedSubset(ids[i+1:], append(chosen, ids[i]), size-1, ok); b != nil {
 			return b
 		}
 	}
@@ -67,8 +68,8 @@ func growBatch(ids []string, limit int, ok func([]string) bool) []string {
 	return batch
 }
 
-// Any returns the largest n up to limit for which all groups of n of the ids are allowed.
-func Any(ids []string, limit int, allowed func([]string) bool) int {
+// largestOfAny returns the largest n up to limit for which all groups of n of the ids are allowed.
+func largestOfAny(ids []string, limit int, allowed func([]string) bool) int {
 	var all func(group, rest []string, n int) bool
 	all = func(group, rest []string, n int) bool {
 		if len(group) == n {
@@ -88,8 +89,8 @@ func Any(ids []string, limit int, allowed func([]string) bool) int {
 	return n
 }
 
-// Spread returns at most n of the ids, at even distances.
-func Spread(ids []string, n int) (sample []string) {
+// evenSample returns at most n of the ids, at even distances.
+func evenSample(ids []string, n int) (sample []string) {
 	n = min(n, len(ids))
 	for i := range n {
 		sample = append(sample, ids[i*len(ids)/n])

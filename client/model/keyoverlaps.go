@@ -1,52 +1,52 @@
-package keyspace
+package model
 
 import "math"
 
-// CopyCounts holds a number of keys for each number of healthy copies.
-type CopyCounts []uint64
+// copyCounts holds a number of keys for each number of healthy copies.
+type copyCounts []uint64
 
 // Add counts keys that have a number of healthy copies.
-func (c *CopyCounts) Add(healthy int, keys uint64) {
+func (c *copyCounts) Add(healthy int, keys uint64) {
 	for len(*c) <= healthy {
 		*c = append(*c, 0)
 	}
 	(*c)[healthy] += keys
 }
 
-// Overlap describes the keys of one instance while that instance is down. Instances are identified by their index.
-type Overlap struct {
+// keyOverlap describes the keys of one instance while that instance is down. Instances are identified by their index.
+type keyOverlap struct {
 	// Peers store some of its keys. The failure of one of Critical would break the quorum of further keys.
-	Peers, Critical BitSet
+	Peers, Critical bitSet
 	// Copies counts the present copies of its keys.
-	Copies CopyCounts
+	Copies copyCounts
 	// Lost is the number of its keys that have no quorum without it.
 	Lost uint64
 	// Margin is the number of failures that all its keys tolerate at present.
 	Margin int
 }
 
-// Overlaps has an entry for each instance of a ring.
-type Overlaps []Overlap
+// keyOverlaps has an entry for each instance of a ring.
+type keyOverlaps []keyOverlap
 
-// NewOverlaps returns the overlaps of instances that have no keys yet.
-func NewOverlaps(instances int) Overlaps {
-	o, words := make(Overlaps, instances), instances/64+1
+// newKeyOverlaps returns the overlaps of instances that have no keys yet.
+func newKeyOverlaps(instances int) keyOverlaps {
+	o, words := make(keyOverlaps, instances), instances/64+1
 	for n := range o {
-		o[n] = Overlap{Peers: make(BitSet, words), Critical: make(BitSet, words), Margin: math.MaxInt}
+		o[n] = keyOverlap{Peers: make(bitSet, words), Critical: make(bitSet, words), Margin: math.MaxInt}
 	}
 	return o
 }
 
-// BitSet is a set of small numbers.
-type BitSet []uint64
+// bitSet is a set of small numbers.
+type bitSet []uint64
 
-func (b BitSet) add(n int) { b[n/64] |= 1 << (n % 64) }
+func (b bitSet) add(n int) { b[n/64] |= 1 << (n % 64) }
 
 // Has reports whether the set contains n.
-func (b BitSet) Has(n int) bool { return b[n/64]&(1<<(n%64)) != 0 }
+func (b bitSet) Has(n int) bool { return b[n/64]&(1<<(n%64)) != 0 }
 
 // AddRange records a range of keys. Owners beyond the replication factor stand in for owners that are not ACTIVE.
-func (o Overlaps) AddRange(owners []int, healthy []bool, need, factor int, keys uint64) {
+func (o keyOverlaps) AddRange(owners []int, healthy []bool, need, factor int, keys uint64) {
 	serving := 0
 	for _, n := range owners {
 		if healthy[n] {

@@ -1,6 +1,4 @@
-// Package ringhistory finds the instances that have left a ring in etcd. That store has no tombstones, but keeps the earlier
-// values of a key until it is compacted. Start with [History.Update].
-package ringhistory
+package probe
 
 import (
 	"context"
@@ -10,15 +8,18 @@ import (
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
-// precision bounds the error of the time of a departure.
-const precision = 30 * time.Second
+// This file finds the instances that have left a ring in etcd. That store has no tombstones, but keeps the earlier
+// values of a key until it is compacted. Start with [ringHistory.Update].
 
-// Reader returns the encoded ring at a revision, and the revision that wrote it. Revision 0 is the current one. The value is
+// departurePrecision bounds the error of the time of a departure.
+const departurePrecision = 30 * time.Second
+
+// revisionReader returns the encoded ring at a revision, and the revision that wrote it. Revision 0 is the current one. The value is
 // nil if the store no longer has it, or never had.
-type Reader func(ctx context.Context, revision int64) (value []byte, written int64, err error)
+type revisionReader func(ctx context.Context, revision int64) (value []byte, written int64, err error)
 
-// History is the known past of a ring. It is immutable, and its zero value knows nothing.
-type History struct {
+// ringHistory is the known past of a ring. It is immutable, and its zero value knows nothing.
+type ringHistory struct {
 	// Since is the time of the oldest value that was read; zero if there is none.
 	Since time.Time
 	// Left has the last entry of each instance that is no longer in the ring, without its tokens.
@@ -27,34 +28,34 @@ type History struct {
 	revision int64 // of the newest value; 0 if the next update must start again
 }
 
-// state is the ring at a revision.
-type state struct {
+// ringState is the ring at a revision.
+type ringState struct {
 	revision  int64
 	at        time.Time // of the newest heartbeat
 	instances map[string]ring.Instance
 }
 
-// search holds the state of one update.
-type search struct {
-	read    Reader
-	current *state
+// historySearch holds the ringState of one update.
+type historySearch struct {
+	read    revisionReader
+	current *ringState
 	left    map[string]ring.Instance
 }
 
 // Update returns the history back to a time, or as far as the store has it. It reads only what is newer than h. The distance
 // between the values that it reads doubles, so it can miss an instance that has been gone for longer than it was in the ring.
 // After an error, the result has the part that was read.
-func (h History) Update(ctx context.Context, read Reader, since time.Time) (History, error) {
-	s := search{read: read, left: map[string]ring.Instance{}}
+func (h ringHistory) Update(ctx context.Context, read revisionReader, since time.Time) (ringHistory, error) {
+	s := historySearch{read: read, left: map[string]ring.Instance{}}
 	var err error
 	if s.current, err = s.stateAt(ctx, 0); s.current == nil {
-		return History{}, err
+		return ringHistory{}, err
 	}
 	if s.current.revision < h.revision { // the store has lost its data
-		h = History{}
+		h = ringHistory{}
 	}
 	oldest, err := s.walkBack(ctx, max(h.revision, 1), since)
-	out := History{Since: oldest.at, Left: s.left, revision: s.current.revision}
+	out := ringHistory{Since: oldest.at, Left: s.left, revision: s.current.revision}
 	switch {
 	case err != nil:
 		out.revision = 0
@@ -68,8 +69,8 @@ func (h History) Update(ctx context.Context, read Reader, since time.Time) (Hist
 	return out, err
 }
 
-// walkBack records the departures down to a revision or a time, and returns the oldest state that it has read.
-func (s *search) walkBack(ctx context.Context, revision int64, since time.Time) (*state, error) {
+// walkBack records the departures down to a revision or a time, and returns the oldest ringState that it has read.
+func (s *historySearch) walkBack(ctx context.Context, revision int64, since time.Time) (*ringState, error) {
 	newer, bounded := s.current, false
 	for step := int64(1); step > 0 && newer.revision > revision && (newer.at.IsZero() || newer.at.After(since)); {
 		older, err := s.stateAt(ctx, max(newer.revision-step, revision))
@@ -94,7 +95,7 @@ func (s *search) walkBack(ctx context.Context, revision int64, since time.Time) 
 }
 
 // bisect records the instances that have left between two states.
-func (s *search) bisect(ctx context.Context, older, newer *state) error {
+func (s *historySearch) bisect(ctx context.Context, older, newer *ringState) error {
 	var left []ring.Instance
 	for id, i := range older.instances {
 		if !newer.has(id) && !s.current.has(id) {
@@ -104,7 +105,7 @@ func (s *search) bisect(ctx context.Context, older, newer *state) error {
 	for _, i := range left {
 		s.record(i)
 	}
-	if len(left) == 0 || newer.revision-older.revision < 2 || !newer.at.IsZero() && newer.at.Sub(older.at) <= precision {
+	if len(left) == 0 || newer.revision-older.revision < 2 || !newer.at.IsZero() && newer.at.Sub(older.at) <= departurePrecision {
 		return nil
 	}
 	middle, err := s.stateAt(ctx, (older.revision+newer.revision)/2)
@@ -117,7 +118,7 @@ func (s *search) bisect(ctx context.Context, older, newer *state) error {
 	return s.bisect(ctx, older, middle)
 }
 
-func (s *search) record(i ring.Instance) {
+func (s *historySearch) record(i ring.Instance) {
 	if !s.current.has(i.ID) && i.Timestamp > s.left[i.ID].Timestamp {
 		i.Tokens = nil
 		s.left[i.ID] = i
@@ -125,7 +126,7 @@ func (s *search) record(i ring.Instance) {
 }
 
 // stateAt returns nil if the store has no ring at the revision.
-func (s *search) stateAt(ctx context.Context, revision int64) (*state, error) {
+func (s *historySearch) stateAt(ctx context.Context, revision int64) (*ringState, error) {
 	value, written, err := s.read(ctx, revision)
 	if err != nil || value == nil {
 		return nil, err
@@ -134,7 +135,7 @@ func (s *search) stateAt(ctx context.Context, revision int64) (*state, error) {
 	if err != nil {
 		return nil, err
 	}
-	out := &state{revision: max(revision, written), instances: d.Instances}
+	out := &ringState{revision: max(revision, written), instances: d.Instances}
 	for id, i := range d.Instances {
 		i.ID = id // older versions of dskit leave it empty
 		d.Instances[id] = i
@@ -145,7 +146,7 @@ func (s *search) stateAt(ctx context.Context, revision int64) (*state, error) {
 	return out, nil
 }
 
-func (s *state) has(id string) bool {
+func (s *ringState) has(id string) bool {
 	_, ok := s.instances[id]
 	return ok
 }

@@ -1,6 +1,4 @@
-// Package ringkeys infers from the keys of a store which product a ring belongs to, its name, and which rings belong
-// together.
-package ringkeys
+package model
 
 import (
 	"maps"
@@ -10,27 +8,30 @@ import (
 	"github.com/ringctl/ringctl/internal/cluster/product"
 )
 
-// LastPart returns a key without its prefix.
-func LastPart(key string) string {
+// This file infers from the keys of a store which product a ring belongs to, its name, and which rings belong
+// together.
+
+// lastPartOfKey returns a key without its prefix.
+func lastPartOfKey(key string) string {
 	return key[strings.LastIndexByte(key, '/')+1:]
 }
 
-// Product returns the product of one key in a cluster of a product, or of several.
-func Product(key, cluster string) string {
+// productOfKey returns the product of one key in a cluster of a product, or of several.
+func productOfKey(key, cluster string) string {
 	if own := product.Detect([]string{key}); len(own) == 1 && !product.Named(cluster).HasKey(key) {
 		return own[0]
 	}
 	return cluster
 }
 
-// OfOwners finds the instance ring of the owners of a partition ring; usual is the suffix of its key. The id
+// ringOfOwners finds the instance ring of the owners of a partition ring; usual is the suffix of its key. The id
 // lists are sorted.
 //
 // It is the ring with most of the owners, because during a migration two rings have the usual name. Of equal ones it is
 // the one beside the partitions. Rings with other names count only if none has the usual one: a process that has left
 // that ring may still be in others, which say nothing about its partitions.
-func OfOwners(key, usual string, owners []string, rings map[string][]string) string {
-	beside := strings.TrimSuffix(key, LastPart(key)) + usual
+func ringOfOwners(key, usual string, owners []string, rings map[string][]string) string {
+	beside := strings.TrimSuffix(key, lastPartOfKey(key)) + usual
 	names := slices.Sorted(maps.Keys(rings))
 	unknown := product.Named("")
 	unusual := func(name string) bool { return usual == "" || unknown.Ring(name) != unknown.Ring(usual) }
@@ -55,8 +56,8 @@ func OfOwners(key, usual string, owners []string, rings map[string][]string) str
 	return best
 }
 
-// ShortNames returns the short name of each key. Keys with the same short name keep their full name.
-func ShortNames(keys []string, productName string) map[string]string {
+// shortNames returns the short name of each key. Keys with the same short name keep their full name.
+func shortNames(keys []string, productName string) map[string]string {
 	count := map[string]int{}
 	out := map[string]string{}
 	for _, k := range keys {

@@ -1,5 +1,4 @@
-// Package nodematch finds the gossip node of a ring instance. Rings and gossip name the same process differently.
-package nodematch
+package model
 
 import (
 	"cmp"
@@ -7,39 +6,41 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ringctl/ringctl/client/internal/rules/escape"
+	"github.com/ringctl/ringctl/client/internal/escape"
 	"github.com/ringctl/ringctl/internal/cluster/gossip/wire"
 	"github.com/ringctl/ringctl/internal/cluster/ring"
 )
 
-// Status is the state of an instance's gossip node, from best to worst.
-type Status int8
+// This file finds the gossip node of a ring instance. Rings and gossip name the same process differently.
+
+// nodeStatus is the state of an instance's gossip node, from best to worst.
+type nodeStatus int8
 
 // The states of a node.
 const (
-	Unknown Status = iota // the instance cannot be matched with a node
-	Alive
-	Suspect
-	Unanswered
-	Absent
-	Unresponsive
-	Left
-	Dead
-	Refused
+	nodeUnknown nodeStatus = iota // the instance cannot be matched with a node
+	nodeAlive
+	nodeSuspect
+	nodeUnanswered
+	nodeAbsent
+	nodeUnresponsive
+	nodeLeft
+	nodeDead
+	nodeRefused
 )
 
-// Node is a gossip node with its status.
-type Node struct {
+// matchedNode is a gossip node with its status.
+type matchedNode struct {
 	Name, Host string
 	addr       string
-	status     Status
+	status     nodeStatus
 	declared   bool // it publishes the ID of its instances
 }
 
-// Index finds the gossip node of a ring instance. tempod publishes the ID of its instances. Other nodes are
+// nodeMatcher finds the gossip node of a ring instance. tempod publishes the ID of its instances. Other nodes are
 // usually named after it, with a random suffix. Failing that, the host decides if it has a single node.
-type Index struct {
-	byID, byHost map[string][]Node
+type nodeMatcher struct {
+	byID, byHost map[string][]matchedNode
 	claimed      map[string]bool // addresses of the nodes that an instance matches by ID
 	// matched is true when any instance of any ring has a node: an instance without one is then suspicious.
 	matched bool
@@ -47,15 +48,15 @@ type Index struct {
 	namesDiffer bool
 }
 
-// NewIndex matches nodes with the instances of rings. statusOf judges a node.
-func NewIndex(nodes []wire.Node, statusOf func(*wire.Node) Status, rings map[string]*ring.Desc) *Index {
-	x := &Index{byID: map[string][]Node{}, byHost: map[string][]Node{}, claimed: map[string]bool{}}
+// newNodeMatcher matches nodes with the instances of rings. statusOf judges a node.
+func newNodeMatcher(nodes []wire.Node, statusOf func(*wire.Node) nodeStatus, rings map[string]*ring.Desc) *nodeMatcher {
+	x := &nodeMatcher{byID: map[string][]matchedNode{}, byHost: map[string][]matchedNode{}, claimed: map[string]bool{}}
 	for i := range nodes {
 		n := &nodes[i]
 		if IsGuest(n.Name) {
 			continue
 		}
-		node := Node{Name: escape.Printable(n.Name), addr: n.Addr, Host: HostOf(n.Addr),
+		node := matchedNode{Name: escape.Printable(n.Name), addr: n.Addr, Host: hostOf(n.Addr),
 			status: statusOf(n), declared: n.Meta.Instance != ""}
 		id := cmp.Or(escape.Printable(n.Meta.Instance), TrimNodeSuffix(node.Name))
 		x.byID[id] = append(x.byID[id], node)
@@ -68,14 +69,14 @@ func NewIndex(nodes []wire.Node, statusOf func(*wire.Node) Status, rings map[str
 	return x
 }
 
-// HostOf returns the host of "host:port"; "" for an invalid address.
-func HostOf(addr string) string {
+// hostOf returns the host of "host:port"; "" for an invalid address.
+func hostOf(addr string) string {
 	host, _, _ := net.SplitHostPort(addr)
 	return host
 }
 
 // match finds out whether instances can be matched with nodes.
-func (x *Index) match(rings map[string]*ring.Desc) {
+func (x *nodeMatcher) match(rings map[string]*ring.Desc) {
 	for _, d := range rings {
 		for id, i := range d.Instances {
 			named := x.Named(id, i.Addr)
@@ -97,12 +98,12 @@ func (x *Index) match(rings map[string]*ring.Desc) {
 
 // Named returns the nodes with the ID of an instance. All processes of a machine may have its name, so those at the
 // host of the instance take precedence.
-func (x *Index) Named(id, addr string) []Node {
+func (x *nodeMatcher) Named(id, addr string) []matchedNode {
 	nodes := x.byID[id]
 	if len(nodes) < 2 {
 		return nodes
 	}
-	elsewhere := func(n Node) bool { return n.Host != HostOf(addr) }
+	elsewhere := func(n matchedNode) bool { return n.Host != hostOf(addr) }
 	if here := slices.DeleteFunc(slices.Clone(nodes), elsewhere); len(here) > 0 {
 		return here
 	}
@@ -110,11 +111,11 @@ func (x *Index) Named(id, addr string) []Node {
 }
 
 // Find returns the nodes of an instance. A restarted process has several until gossip forgets its old name.
-func (x *Index) Find(id, addr string) []Node {
+func (x *nodeMatcher) Find(id, addr string) []matchedNode {
 	if nodes := x.Named(id, addr); len(nodes) > 0 {
 		return nodes
 	}
-	nodes := x.byHost[HostOf(addr)]
+	nodes := x.byHost[hostOf(addr)]
 	for _, n := range nodes {
 		if n.Host == "" || n.addr != nodes[0].addr || n.declared || x.claimed[n.addr] {
 			return nil
@@ -124,18 +125,18 @@ func (x *Index) Find(id, addr string) []Node {
 }
 
 // Status returns what is known about the node of an instance.
-func (x *Index) Status(id, addr string) Status {
+func (x *nodeMatcher) Status(id, addr string) nodeStatus {
 	nodes := x.Find(id, addr)
 	switch {
 	case len(nodes) == 0 && x.matched:
-		return Absent
+		return nodeAbsent
 	case len(nodes) == 0:
-		return Unknown
+		return nodeUnknown
 	}
-	best := slices.MinFunc(nodes, func(a, b Node) int { return cmp.Compare(a.status, b.status) })
-	failedNamesake := func(n Node) bool { return n.addr != best.addr && n.status != Alive }
-	if best.status == Alive && !best.declared && x.namesDiffer && slices.ContainsFunc(nodes, failedNamesake) {
-		return Unknown // the living node may be another process
+	best := slices.MinFunc(nodes, func(a, b matchedNode) int { return cmp.Compare(a.status, b.status) })
+	failedNamesake := func(n matchedNode) bool { return n.addr != best.addr && n.status != nodeAlive }
+	if best.status == nodeAlive && !best.declared && x.namesDiffer && slices.ContainsFunc(nodes, failedNamesake) {
+		return nodeUnknown // the living node may be another process
 	}
 	return best.status
 }
