@@ -1,11 +1,9 @@
 package compression
 
 import (
-	"bytes"
 	"crypto/rand"
 	"encoding/binary"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/klauspost/compress/zstd"
@@ -42,11 +40,6 @@ type dictionary struct {
 	mu     sync.Mutex
 	own    *zstd.Encoder
 	others sync.Pool
-
-	// The owners of a partition get equal messages, and so do three ingesters with three copies. Such messages are
-	// compressed once. last is the latest message of own, and lastBody its body; mu guards both.
-	last, lastBody []byte
-	lastSize       atomic.Int64
 }
 
 func (c *Codec) newDictionary(s series, generation uint64, content []byte) *dictionary {
@@ -64,20 +57,13 @@ func (d *dictionary) pack(form byte, message []byte) []byte {
 	if form == formCarriesDictionary {
 		envelope = append(binary.AppendUvarint(envelope, uint64(len(d.body()))), d.body()...)
 	}
-	if d.lastSize.Load() == int64(len(message)) { // probably a copy, for which waiting is quicker than compressing
-		d.mu.Lock()
-	} else if !d.mu.TryLock() {
-		e := d.others.Get().(*zstd.Encoder)
-		defer d.others.Put(e)
-		return appendBody(envelope, e, message)
+	if d.mu.TryLock() {
+		defer d.mu.Unlock()
+		return appendBody(envelope, d.own, message)
 	}
-	defer d.mu.Unlock()
-	if d.lastBody == nil || !bytes.Equal(message, d.last) {
-		d.lastSize.Store(int64(len(message)))
-		d.lastBody = appendBody(d.lastBody[:0], d.own, message)
-		d.last = append(d.last[:0], message...)
-	}
-	return append(envelope, d.lastBody...)
+	e := d.others.Get().(*zstd.Encoder)
+	defer d.others.Put(e)
+	return appendBody(envelope, e, message)
 }
 
 // cutDictionary reads what [dictionary.pack] has written between the form and the body. It keeps a dictionary that the

@@ -189,22 +189,6 @@ func TestAReceiverDropsUnusedDictionaries(t *testing.T) {
 	})
 }
 
-func TestCopiesOfAMessageAreCompressedOnce(t *testing.T) {
-	c, s := newCodec(), newSource("a", 1)
-	d := c.newDictionary(series{}, 1, s.next())
-	message := s.next()
-	d.pack(formCarriesDictionary, message)
-	copy(message, "the caller reuses its buffer")
-	first := d.pack(formCarriesDictionary, message)
-	if got, err := c.Unpack(first, nil); err != nil || !bytes.Equal(got, message) {
-		t.Errorf("got %.30q and %v, want %.30q", got, err, message)
-	}
-	d.own = nil
-	if got := d.pack(formCarriesDictionary, bytes.Clone(message)); !bytes.Equal(got, first) {
-		t.Errorf("got %x for a copy, want %x", got, first)
-	}
-}
-
 func TestSimultaneousCalls(t *testing.T) {
 	from, receivers := newCodec(), []*Codec{newCodec(), newCodec()}
 	var wg sync.WaitGroup
