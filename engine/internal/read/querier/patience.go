@@ -20,6 +20,7 @@ const spareAfter = 100 * time.Millisecond
 
 var (
 	errOverdue = status.Error(codes.Unavailable, "no result within querier.ask_timeout")
+	errSlow    = status.Error(codes.Unavailable, "it has been much slower than the other replicas")
 	errSuspect = status.Error(codes.Unavailable, "it has not responded to a probe")
 	errTooLate = status.Error(codes.DeadlineExceeded, "no result within query_frontend.api_timeout")
 )
@@ -126,7 +127,8 @@ func (r *round) waitsOnlyForSuspects(c *calls) bool {
 // would add to the load, and make more replicas suspect. Slow responses of the others are the sign of that case.
 func suspectsGrace(others time.Duration) time.Duration {
 	const quick = 400 * time.Millisecond // covers a confirmation that has waited for the suspect too
-	return others + lagFactor*max(others-quick, 0)
+	const factor = 4
+	return others + factor*max(others-quick, 0)
 }
 
 // replaceSuspects gives the tokens of the pending replicas to their other owners, as far as there are any.

@@ -59,7 +59,6 @@ type Querier struct {
 	blocks   executor.Blocks
 	replicas Replicas
 	slots    *slots
-	laggards *laggards
 	declines *declines
 }
 
@@ -67,8 +66,16 @@ type Querier struct {
 func New(cfg Config, planner Planner, blocks executor.Blocks, replicas Replicas) *Querier {
 	return &Querier{
 		cfg: cfg, planner: planner, blocks: blocks, replicas: replicas, slots: newSlots(cfg.Concurrent, cfg.PerTenant),
-		laggards: &laggards{last: map[ReplicaKey]lag{}}, declines: &declines{of: map[decliner]datedExclusion{}},
+		declines: &declines{of: map[decliner]datedExclusion{}},
 	}
+}
+
+// plan plans a request without the excluded replicas. A count also avoids those that have declined lately.
+func (q *Querier) plan(req *query.Request, excluded Excluded) Plan {
+	if req.CountOnce() {
+		excluded = q.declines.with(req.Tenant, excluded, time.Now())
+	}
+	return q.planner.Plan(req, excluded)
 }
 
 // RunJob runs a job. The response names what could not be queried.

@@ -7,7 +7,6 @@ import (
 	"maps"
 	"math/rand/v2"
 	"slices"
-	"time"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -95,8 +94,6 @@ func (r *round) queryAll(ctx context.Context, replicas []Replica, selected func(
 	c := &calls{pending: map[int]ReplicaKey{}, cancels: map[int]context.CancelCauseFunc{}, cancelAll: cancel}
 	c.ended = make(chan int)
 	c.suspected = make(chan suspicion)
-	began := time.Now()
-	timings := make([]timing, len(replicas))
 	c.start = func(i int) {
 		to := replicas[i]
 		to.MayDecline = to.MayDecline || (r.mayAbandon && !r.q.CountOnce())
@@ -109,7 +106,7 @@ func (r *round) queryAll(ctx context.Context, replicas []Replica, selected func(
 		go func() {
 			defer func() { c.ended <- i }()
 			defer stop(nil)
-			responses[i], timings[i] = r.call(call, to, began, cancel)
+			responses[i] = r.call(call, to, cancel)
 		}()
 	}
 	for i := range replicas {
@@ -119,23 +116,20 @@ func (r *round) queryAll(ctx context.Context, replicas []Replica, selected func(
 	}
 	r.await(ctx, c)
 	r.endedByDecline = r.endedByDecline || errors.Is(context.Cause(ctx), errDeclinedElsewhere)
-	r.querier.laggards.note(slices.DeleteFunc(timings, func(t timing) bool { return t == timing{} }), time.Now())
 	return responses
 }
 
 // call queries one replica, and excludes it if it fails or cannot confirm. The response is nil if it has no result. It
 // ends the other calls with cancelAll if their results would be dropped.
-func (r *round) call(
-	ctx context.Context, to Replica, began time.Time, cancelAll context.CancelCauseFunc,
-) (*query.Response, timing) {
+func (r *round) call(ctx context.Context, to Replica, cancelAll context.CancelCauseFunc) *query.Response {
 	response, err := r.querier.queryReplica(ctx, to, r.q)
 	if err != nil {
-		return nil, r.noteFailure(ctx, to, err, began, cancelAll)
+		r.noteFailure(ctx, to, err, cancelAll)
+		return nil
 	}
-	took := timing{replica: to.key(), took: time.Since(began), worked: response.Holds}
 	why, isUnconfirmed := response.Unconfirmed()
 	if !isUnconfirmed {
-		return response, took
+		return response
 	}
 	x := Exclusion{Err: why}
 	if to.MayDecline && len(response.Declined) > 0 {
@@ -149,26 +143,20 @@ func (r *round) call(
 		cancelAll(why)
 	}
 	if to.Confirm {
-		return nil, took
+		return nil
 	}
-	return response, took
+	return response
 }
 
-// noteFailure excludes a replica whose call has failed. Only a call that was given up says something about its speed.
-func (r *round) noteFailure(
-	ctx context.Context, to Replica, err error, began time.Time, cancelAll context.CancelCauseFunc,
-) (took timing) {
+// noteFailure excludes a replica whose call has failed.
+func (r *round) noteFailure(ctx context.Context, to Replica, err error, cancelAll context.CancelCauseFunc) {
 	cause := context.Cause(ctx)
-	if errors.Is(cause, errOverdue) || errors.Is(cause, errSuspect) {
-		took = timing{replica: to.key(), took: time.Since(began), overdue: true}
-	}
 	if isRefusal(err) {
 		cancelAll(err)
 	}
 	if !errors.Is(cause, errDeclinedElsewhere) {
 		r.exclude(to, Exclusion{Err: cmp.Or(context.Cause(ctx), err), Failed: true})
 	}
-	return took
 }
 
 func (r *round) exclude(replica Replica, x Exclusion) {
