@@ -1,4 +1,3 @@
-// Package rings connects a process to the rings of [config.RingTable], in gossip, Consul or etcd. Start with [Open].
 package rings
 
 import (

@@ -1,10 +1,3 @@
-// Package frontend serves Tempo's query API over HTTP and gRPC.
-//
-// Start with New, Routes and RegisterStreaming. A client request becomes a session
-// (session.go) with a query.Request, which run.go divides into jobs for queriers
-// and whose responses it merges. traces.go, search.go, tags.go and metrics.go read
-// the parameters of each endpoint and encode its response; stream.go sends partial
-// results while jobs are running.
 package frontend
 
 import (

@@ -1,9 +1,3 @@
-// Package querier runs jobs, the parts of a query: it queries replicas for recent spans and reads blocks for older ones.
-//
-// Start with [New] and [Querier.RunJob]. [Rings] plans which replica answers for which spans. Replicas of this process and
-// blocks are evaluated together, so that a trace that lies in both is seen whole; the responses of other nodes are merged with
-// that. A replica that fails changes nothing while others have all of its spans. What is lost beyond that makes the response
-// smaller, and the response names it; a job fails only if nothing could be queried.
 package querier
 
 import (

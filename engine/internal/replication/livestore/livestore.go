@@ -1,9 +1,3 @@
-// Package livestore is the replica of the partitions write path: it holds the spans of one partition, together with the
-// partition's other owners.
-//
-// The work is done by package replica, which it shares with ingesters. A live-store refuses spans while its partition is
-// INACTIVE, so that the operator who deactivated it can rely on that, also when a distributor has not heard of it. Its
-// spans stay readable.
 package livestore
 
 import (

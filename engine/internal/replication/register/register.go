@@ -1,21 +1,3 @@
-// Package register knows which disks may hold acknowledged spans that are not in the bucket, also after every process
-// has restarted.
-//
-// Each replica keeps the record of its own disk ([Own]), and each process collects the records ([Register]). A result
-// is complete unless the disks that it has done without may have all copies of a span, see [ringapi.HolderIsNeeded].
-// That rule is right because three things always hold:
-//
-//  1. A span is acknowledged only under a record that no later query can overlook, and that claims no more copies than
-//     the span has (fence.go, exchange.go).
-//  2. A record claims more copies or stops counting only through evidence. Its replica has uploaded the spans, all
-//     members have copied them, or an operator has given them up (evidence.go). Time and the removal of a ring entry are no
-//     evidence.
-//  3. A disk that has lost spans has a new ID (identity.go).
-//
-// The records also answer who else uses the bucket. Those of another installation only concern results
-// (installation.go, others.go), and a process that is no part of a cluster keeps a simpler one (single.go).
-//
-// docs/decisions/0032-absent-replicas.md explains the design, and model_test.go explores it.
 package register
 
 import (

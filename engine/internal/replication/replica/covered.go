@@ -13,7 +13,7 @@ import (
 
 // Every replica uploads its own copy of a span, so most spans of recent blocks are copies. A query that read them all
 // would have to find the copies again, although the replicas have compared them already. So a replica notes which
-// blocks of the others its own spans cover, and leaves these out; see docs/decisions/0002.
+// blocks of the others its own spans cover, and leaves these out; see package querier.
 //
 // No span is lost that way. The replica's copy is in its head, in a block that is not listed yet, or in a listed one.
 // That is either on its disk and read in place of what it was merged into, or it is not, and then nothing that it was

@@ -1,31 +1,3 @@
-// Package replica holds recent spans together with other replicas, for ingesters and live-stores.
-//
-// [Replica.Push] stores spans, [Replica.Query] evaluates requests over them. The [Reconciler] of a replica compares digests
-// every second and copies what is missing here, whatever the reason: a push that failed, a restart, a full
-// disk, a distributor with an old view of the ring. A query that must count every span once asks one replica, which
-// confirms first that it has them all.
-//
-// # Why a confirmed replica has every span
-//
-// A span is acknowledged when a quorum of its owners has stored it. A replica that has all spans of enough other owners has met
-// one member of every such quorum. Digests are sums of span keys per quarter of a second in which a distributor received the
-// spans, which is the same on every replica. Where they differ, the replica asks for the keys of the spans, waits a moment for
-// those on their way, and copies the others. The comparison every second leaves out the latest spans, that of a query does not.
-//
-// Digests live in memory. After a restart, and for tokens that a replica did not own before, it compares all keys once.
-//
-// # Why that does not cost the square of the ring
-//
-// In a ring of five or more, one replica collects the sums of all (sums.go, survey.go, coordinator.go), and tells each
-// replica which others differ from it (consult.go, agreement.go). Only these pairs run an exchange (exchange.go).
-//
-// # When the placement changes
-//
-// The ring, the replication factor, zone awareness and shard sizes are read together, as one snapshot (snapshot.go).
-// The decisions are made by a core without locks or calls (core.go), which confirms a query only if the placement
-// stayed the same meanwhile. It knows nothing about earlier placements. It copies from every other replica whatever
-// that has of its tokens, and reports which disks it has heard (judge.go). Package register says whether these are
-// enough.
 package replica
 
 import (

@@ -1,11 +1,3 @@
-// Package blockbuilder writes the spans of the span log into blocks.
-//
-// Start with New and Run. Every second a builder looks for partitions with spans that are in no block. It builds those that
-// the ring of block-builders assigns to it, one section after the other: read the section, write one block per tenant,
-// upload them, commit the offset of the next section.
-//
-// Sections and block IDs follow from the log alone (package spanlog). If a builder dies, another one repeats the section and
-// replaces its blocks with equal ones. Two builders that work on one partition for a moment do no harm either.
 package blockbuilder
 
 import (
