@@ -107,6 +107,13 @@ var readings = []reading{
 			return !s.allowsAny(number(m[1]), singles(s.owners(&p)))
 		})
 	}},
+	{`^cannot lose any (.*), nor some (.*)`, func(s stops, m []string) bool {
+		allowed := len(s.allowed(s.serving))
+		if strings.Contains(m[2], s.role) {
+			return allowed > 0 && allowed < len(s.serving)
+		}
+		return !strings.Contains(m[1], s.role) || allowed == 0
+	}},
 	{`^(?:cannot lose (?:any|another) ([^:]*)|may be unable|stop no other)`, func(s stops, m []string) bool {
 		concerned := m[1] == "" || m[1] == "instance" || m[1] == "process" || strings.Contains(m[1], s.role)
 		return !concerned || len(s.allowed(s.serving)) == 0
