@@ -37,7 +37,7 @@ func (w *wide) Read(context.Context, columnar.Bitmap, *columnar.Vector) error {
 	return errors.New("data page read")
 }
 
-func newWide(b *testing.B, n int) []columnar.Source {
+func newWide(b testing.TB, n int) []columnar.Source {
 	table, err := columnar.NewTable(columnar.ScopeResource, nil)
 	if err != nil {
 		b.Fatal(err)
@@ -55,6 +55,25 @@ func newWide(b *testing.B, n int) []columnar.Source {
 		out = append(out, w)
 	}
 	return out
+}
+
+// A range that ends now cuts through the newest block.
+func TestKeysOfOlderBlocksSpareTheRowsOfTheNewest(t *testing.T) {
+	sources := newWide(t, 3)
+	for i, source := range sources {
+		info := source.Segments()[0].Info()
+		info.Start = int64(100 * (i + 1))
+		info.End = info.Start + 99
+		info.ListsTableKeys = true
+	}
+	got, err := tags.Keys(t.Context(), sources, tags.Request{Scope: columnar.ScopeSpan, Start: 1, End: 350})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(got.Partial) > 0 || len(got.Scopes[0].Tags) != 300 || got.Stats.Skipped != 1 {
+		t.Errorf("got the gaps %v, %d keys and %d skipped segments; want none, 300 and 1",
+			got.Partial, len(got.Scopes[0].Tags), got.Stats.Skipped)
+	}
 }
 
 // BenchmarkTags lists the tags of 2 million spans.

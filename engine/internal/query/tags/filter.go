@@ -73,14 +73,16 @@ type collector interface {
 	visit(s *eval.Scan, rows columnar.Bitmap) (done bool, err error)
 	// complete reports whether the segment has nothing new. It neither evaluates the filter nor reads data pages.
 	complete(s *eval.Scan) (bool, error)
+	// visitsAll reports whether no limit can end the visits early, so that their order does not matter.
+	visitsAll() bool
 	// rowNeeds returns what visit reads for some rows of a segment.
 	rowNeeds() readplan.Needs
 	// readAhead announces what filtering and visiting the units reads.
 	readAhead(ctx context.Context, f *filter, units []*dedup.Unit) (_ context.Context, end func())
 }
 
-// each visits every segment, newest block first, with the matching rows (nil: all), until the collector is done. The
-// scan is only valid during the call. Segments that fail leave gaps.
+// each visits every segment, usually the newest block first, with the matching rows (nil: all), until the collector is
+// done. The scan is only valid during the call. Segments that fail leave gaps.
 func (f *filter) each(
 	ctx context.Context, sources []columnar.Source, st *eval.Stats, c collector,
 ) (gaps []gap.Gap, err error) {
@@ -95,6 +97,9 @@ func (f *filter) each(
 		return nil, err
 	}
 	dedup.SortByBlock(units)
+	if f.pipe == nil && c.visitsAll() {
+		units = f.withEdgesLast(units)
+	}
 	ctx, endEdges := f.readEdgesAhead(ctx, c, units)
 	defer endEdges()
 	ctx, end := c.readAhead(ctx, f, units)

@@ -113,6 +113,9 @@ func (c *keyCollector) done() bool {
 	return c.err != nil || c.req.MaxStale > 0 && c.stale >= c.req.MaxStale
 }
 
+// visitsAll implements collector.
+func (c *keyCollector) visitsAll() bool { return c.req.MaxStale == 0 }
+
 // complete implements collector. With a filter it does not look for new keys, because visit reads only the columns of
 // unknown ones.
 func (c *keyCollector) complete(s *eval.Scan) (bool, error) {

@@ -21,6 +21,9 @@ func (c *valueCollector) readAhead(ctx context.Context, f *filter, units []*dedu
 	return planUnits(ctx, paceOf(c.maxStale), needs, units)
 }
 
+// visitsAll implements collector. A list of values is limited, and prefers the newest.
+func (*valueCollector) visitsAll() bool { return false }
+
 // rowNeeds implements collector.
 func (c *valueCollector) rowNeeds() (needs readplan.Needs) {
 	needs.AddAttr(c.attr)

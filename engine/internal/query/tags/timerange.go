@@ -51,6 +51,20 @@ func (f *filter) inRange(s *eval.Scan, rows columnar.Bitmap) (columnar.Bitmap, e
 	return kept, nil
 }
 
+// withEdgesLast puts the units at the edges of the time range behind the others. Only their rows tell which keys lie in
+// the range, and these need not be read for a key that the metadata of another unit has shown.
+func (f *filter) withEdgesLast(units []*dedup.Unit) []*dedup.Unit {
+	var inside, edges []*dedup.Unit
+	for _, u := range units {
+		if f.covers(u.Info()) {
+			inside = append(inside, u)
+		} else {
+			edges = append(edges, u)
+		}
+	}
+	return append(inside, edges...)
+}
+
 // readEdgesAhead announces the reads in the units at the edges of the time range.
 func (f *filter) readEdgesAhead(ctx context.Context, c collector, units []*dedup.Unit) (context.Context, func()) {
 	edges := slices.DeleteFunc(slices.Clone(units), func(u *dedup.Unit) bool { return f.covers(u.Info()) })
