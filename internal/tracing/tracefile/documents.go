@@ -21,6 +21,9 @@ var (
 // maxLists bounds the nesting of the lists around documents.
 const maxLists = 16
 
+// firstPeek is the size at which the search for the end of a line begins.
+const firstPeek = 1 << 10
+
 // documents reads a sequence of JSON objects. Lists around them count as separators, so a list of any length needs
 // little memory, and loses only its damaged elements.
 type documents struct {
@@ -46,6 +49,9 @@ func (d *documents) next(ctx context.Context) (Record, bool) {
 	if d.in.peek(1)[0] != '{' {
 		return d.skipDamage(ErrFormat, d.line), true
 	}
+	if r, ok := d.nextExport(); ok {
+		return r, true
+	}
 	var document json.RawMessage
 	err := json.NewDecoder(io.LimitReader(&textCutter{in: d.in}, trace.MaxBatchBytes)).Decode(&document)
 	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
@@ -65,6 +71,44 @@ func (d *documents) next(ctx context.Context) (Record, bool) {
 	r.Where, r.Bytes = d.position(), len(document)+1
 	d.advance(len(document))
 	return r, true
+}
+
+// nextExport reads a sound export that fills its line, as those of ringctl and of the Collector do. The search for the
+// end of any other document takes three times as long as its conversion.
+func (d *documents) nextExport() (r Record, ok bool) {
+	line := d.peekExport()
+	if line == nil {
+		return r, false
+	}
+	r = fromOTLPJSON(line)
+	if r.Damage != nil {
+		return r, false
+	}
+	r.Where = d.position()
+	r.Bytes = len(line) + 1
+	d.advance(len(line))
+	return r, true
+}
+
+// peekExport returns the text from the start of an export to the end of its line, or to the next export. It returns nil
+// if no export starts here, or if that text may have a string that must be cut.
+func (d *documents) peekExport() []byte {
+	if !bytes.Equal(d.in.peek(len(exportStart)), exportStart) {
+		return nil
+	}
+	for size := firstPeek; size <= maxText; size *= 2 {
+		text := d.in.peek(size)
+		if end := bytes.IndexByte(text, '\n'); end >= 0 {
+			text = text[:end]
+		}
+		if next := bytes.Index(text[1:], exportStart); next >= 0 {
+			text = text[:1+next]
+		}
+		if len(text) < size {
+			return bytes.TrimRight(text, " \t\r")
+		}
+	}
+	return nil
 }
 
 // advance consumes n bytes and keeps track of the position.
