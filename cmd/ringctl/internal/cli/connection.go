@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -51,6 +52,8 @@ type Connection struct {
 	Given []string
 	// Inside is the namespace of this process's pod. Only the guard sets it.
 	Inside client.Platform
+
+	foundLabel atomic.Pointer[string] // see [Connection.ConfigWithLabel]
 }
 
 // AddFlags adds the flags that select and describe a cluster.

@@ -26,8 +26,8 @@ func newWatchCommand(f *cli.Factory) *cobra.Command {
 		Use:   "watch",
 		Short: "Print changes as they happen, one line per event",
 		Long: `Print one line for each change of a process, a partition or its owners. An entry that returns after its
-removal, without having registered again, is reported as resurrected. -o wide and the formats for programs have every
-change of every ring, gossip node and verdict instead of those of the processes.
+removal, without having registered again, is reported as resurrected. -o wide and the formats for programs show each
+change of a ring, a gossip node or a verdict by itself.
 
 ringctl joins the cluster as a guest if the nodes can reach this machine, and polls one node otherwise. With -o json
 it prints one JSON document per line.`,
