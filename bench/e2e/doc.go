@@ -10,6 +10,9 @@
 // With -shapes, it sends other loads instead, such as long text or a thousand tenants, and checks ten queries on object
 // storage against what it sent. With -tempo, it measures Grafana Tempo in the same way.
 //
+// With -victoria, one tempod and one VictoriaTraces get the same spans and queries in turn, each with a local disk. The
+// run fails unless the results of tempod are right.
+//
 // With -busy, spans arrive at a steady rate while a dashboard about the last 15 minutes refreshes, on one process or on
 // a cluster with default settings. The run fails unless every query is complete and the final count is exact.
 //

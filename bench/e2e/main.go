@@ -37,6 +37,7 @@ type config struct {
 	blocks    string   // existing blocks to query
 	shapes    string   // names of the shapes to measure instead
 	tempo     string   // program to measure beside tempod, with shapes
+	victoria  string   // program to measure beside tempod instead
 	alike     bool     // with shapes: no merges, and a small cache
 	faults    int      // queries on a faulty store
 	hours     int      // over which to spread the spans, to measure long ranges instead
@@ -73,6 +74,7 @@ func main() {
 	flag.IntVar(&c.faults, "faults", 0, "also run `N` queries while 1 % of the requests take 2 s and 1 % fail")
 	flag.StringVar(&c.shapes, "shapes", "", "measure only the loads with these `NAMES`, such as wide,prompts or all")
 	flag.StringVar(&c.tempo, "tempo", "", "with -shapes, -busy or -hours, also measure Tempo 3 at the absolute `PATH`")
+	flag.StringVar(&c.victoria, "victoria", "", "measure only ingest and queries beside the VictoriaTraces at `PATH`")
 	flag.BoolVar(&c.alike, "alike", false,
 		"with -shapes, run tempod without merges and with a cache of 64 MiB, so that loads of all sizes do the same work")
 	flag.IntVar(&c.hours, "hours", 0, "measure only long ranges, with the spans spread over `N` hours")
@@ -131,6 +133,9 @@ func run(ctx context.Context, c config, out, progress io.Writer) (err error) {
 	}
 	if c.interfaces.rows != "" {
 		return measureInterfaces(ctx, c, out, progress)
+	}
+	if c.victoria != "" {
+		return measureVictoria(ctx, c, out, progress)
 	}
 	if c.merges {
 		return measureMerges(ctx, c, out)

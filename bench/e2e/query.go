@@ -162,38 +162,44 @@ func countTags(b []byte) (n int, err error) {
 // warmUp is the number of runs before the measured ones.
 const warmUp = 3
 
-// measure runs every query. The CPU time is the mean of its runs.
+// measure runs every query.
 func (s *server) measure(ctx context.Context, c config, truth *gen.Truth, base time.Time) ([]result, error) {
 	var out []result
 	for _, q := range queries(truth, base) {
-		a := result{query: q}
-		times := make([]time.Duration, 0, c.runs)
-		var before time.Duration
-		for i := range warmUp + c.runs {
-			var err error
-			if i == warmUp {
-				if before, err = s.cpu(); err != nil {
-					return nil, err
-				}
-			}
-			took, err := s.run(ctx, &a)
-			if err != nil {
-				return nil, err
-			}
-			a.first = cmp.Or(a.first, took)
-			if i >= warmUp {
-				times = append(times, took)
-			}
-		}
-		after, err := s.cpu()
+		r, err := s.measureOne(ctx, c, q)
 		if err != nil {
 			return nil, err
 		}
-		slices.Sort(times)
-		a.median, a.cpu = times[len(times)/2], (after-before)/time.Duration(c.runs)
-		out = append(out, a)
+		out = append(out, r)
 	}
 	return out, nil
+}
+
+// measureOne repeats a query. The CPU time is the mean of its runs.
+func (s *server) measureOne(ctx context.Context, c config, q query) (r result, err error) {
+	r.query = q
+	times := make([]time.Duration, 0, c.runs)
+	var before time.Duration
+	for i := range warmUp + c.runs {
+		if i == warmUp {
+			if before, err = s.cpu(); err != nil {
+				return r, err
+			}
+		}
+		took, err := s.run(ctx, &r)
+		if err != nil {
+			return r, err
+		}
+		r.first = cmp.Or(r.first, took)
+		if i >= warmUp {
+			times = append(times, took)
+		}
+	}
+	used, err := s.cpuSince(before)
+	slices.Sort(times)
+	r.median = times[len(times)/2]
+	r.cpu = used / time.Duration(c.runs)
+	return r, err
 }
 
 // run runs a query once and counts its results.
