@@ -38,7 +38,7 @@
 //     it. So if two replicas found a ring together, at least one finds the other. A replica that has witnesses refuses
 //     pushes while it reaches neither their majority nor the bucket.
 //   - The members that a new disk cannot reach do not miss it. So a query reads the bucket if the last read is a second
-//     old, and a new disk that only the bucket has fenced waits for that second.
+//     old (fresh.go), and a new disk that only the bucket has fenced waits for that second.
 //   - A new disk becomes a witness only when a majority has noted its record, because it learns the other records that
 //     way. A disk that needs no record is a witness at once.
 //   - Before a replica closes a record, it writes the records that the bucket lacks, because the closed disk may be the

@@ -19,10 +19,6 @@ import (
 // Such a result is marked as partial. But Grafana shows no mark, and a newcomer lacks nearly all recent spans. So a
 // query fails while a senior process has the spans. That ends by itself when the process uploads them or ends.
 
-// freshFor is the time for which queries rely on one read of the bucket. A disk that others may not know waits for so
-// long between writing its record and acknowledging a span.
-const freshFor = time.Second
-
 // pendingElsewhere returns the records of other installations that have spans outside the bucket, sorted by name. The
 // caller holds mu.
 func (r *Register) pendingElsewhere() (pending []*record) {
@@ -152,22 +148,4 @@ func (r *Register) followsOthers(sinceRead time.Duration) bool {
 		return sinceRead >= awayPoll
 	}
 	return len(r.pendingOf(ended)) > 0 && sinceRead >= r.cfg.Listed
-}
-
-// refresh reads the bucket unless that has just been done. Queries of recent spans work without the bucket, so it waits
-// only for a moment, and not at all after a failure.
-func (r *Register) refresh(ctx context.Context) {
-	r.mu.Lock()
-	isDue := r.failure == nil && time.Since(r.readAt) >= freshFor
-	r.mu.Unlock()
-	if !isDue {
-		return
-	}
-	done := make(chan error, 1)
-	go func() { done <- r.read(context.WithoutCancel(ctx)) }() // it ends after syncTimeout, and serves later queries
-	select {
-	case <-done:
-	case <-ctx.Done():
-	case <-time.After(patience):
-	}
 }

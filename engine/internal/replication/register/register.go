@@ -57,6 +57,7 @@ type Register struct {
 	log      *slog.Logger
 	openedAt time.Time
 	wake     chan struct{}
+	queried  chan struct{}  // signals readAhead
 	reading  slowlock.Mutex // held while the bucket is read
 	writing  slowlock.Mutex // held while it is written
 	saving   sync.Mutex     // held while the file is written
@@ -103,7 +104,7 @@ type record struct {
 func Open(cfg Config, log *slog.Logger) *Register {
 	r := &Register{
 		cfg: cfg, log: log, wake: make(chan struct{}, 1), records: map[string]*record{}, owners: map[string]*Own{},
-		openedAt: time.Now(), changedAt: time.Now(), fenced: make(chan struct{}),
+		openedAt: time.Now(), changedAt: time.Now(), fenced: make(chan struct{}), queried: make(chan struct{}, 1),
 		installation: installation{Label: cfg.Label, Bucket: cfg.BucketName, Began: time.Now().UnixMilli()},
 	}
 	r.loadFile()

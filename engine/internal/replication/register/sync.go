@@ -31,6 +31,7 @@ const (
 func (r *Register) Run(ctx context.Context) error {
 	var background errgroup.Group
 	background.Go(func() error { r.followRings(ctx); return nil })
+	background.Go(func() error { r.readAhead(ctx); return nil })
 	tick := time.NewTicker(lookPeriod)
 	defer tick.Stop()
 	for failing := false; ctx.Err() == nil; {
@@ -85,7 +86,10 @@ func (r *Register) isReadDue() bool {
 }
 
 // read learns the records that the bucket has at the time of the call, and removes those that have long been closed.
-func (r *Register) read(ctx context.Context) error {
+func (r *Register) read(ctx context.Context) error { return r.readSince(ctx, time.Now()) }
+
+// readSince is read for a caller that is content with any read which has begun after some time.
+func (r *Register) readSince(ctx context.Context, since time.Time) error {
 	called := time.Now()
 	ctx, cancel := context.WithTimeout(ctx, syncTimeout)
 	defer cancel()
@@ -94,7 +98,7 @@ func (r *Register) read(ctx context.Context) error {
 	}
 	defer r.reading.Unlock()
 	r.mu.Lock()
-	isShared := r.readAt.After(called)
+	isShared := r.readAt.After(since)
 	began := time.Now()
 	r.mu.Unlock()
 	if isShared {
