@@ -31,6 +31,7 @@ const (
 	traceDivisor  = 40  // of the spans of an input, for its largest trace and for an export to a receiver
 	resultDivisor = 10  // of the traces of an input, for the results of a search
 	blocksOfInput = 20
+	mostOfTrace   = 10_000 // spans, so that an export stays below the limit of the receivers
 )
 
 // distantSettings make tempod name the link as its address, so that ringctl also takes it to what it discovers.
@@ -222,7 +223,7 @@ func (s *site) fill(ctx context.Context, spans int64) (err error) {
 	if _, err := send(ctx, s.config, s.near, s.file("load"), s.start); err != nil {
 		return err
 	}
-	s.sample, err = newSampleTrace(s.file("load"), s.start, max(2, int(spans/traceDivisor)), s.seed)
+	s.sample, err = newSampleTrace(s.file("load"), s.start, min(max(2, int(spans/traceDivisor)), mostOfTrace), s.seed)
 	if err != nil {
 		return err
 	}
