@@ -75,10 +75,12 @@ func runLocally(
 	if err := waitUntil(ctx, time.Now().Add(afterLoad)); err != nil {
 		return r, err
 	}
-	if r.cpu, err = s.cpu(); err != nil {
+	r.cpu, err = s.cpu()
+	if err != nil {
 		return r, err
 	}
-	if r.peak, err = sum(s, (*process).peak); err != nil {
+	r.peak, err = sum(s, (*process).peak)
+	if err != nil {
 		return r, err
 	}
 	r.disk = bytesBelow(s.data)

@@ -10,7 +10,7 @@ const (
 	maxTries   = 400
 )
 
-// largestBatch finds a largest acceptedSubset of at most limit ids that ok accepts. ok must accept every acceptedSubset of an
+// largestBatch finds a largest subset of at most limit ids that ok accepts. ok must accept every subset of an
 // accepted set.
 func largestBatch(ids []string, limit int, ok func([]string) bool) []string {
 	if len(ids) > exactBatch {

@@ -30,7 +30,8 @@ type keyOverlaps []keyOverlap
 
 // newKeyOverlaps returns the overlaps of instances that have no keys yet.
 func newKeyOverlaps(instances int) keyOverlaps {
-	o, words := make(keyOverlaps, instances), instances/64+1
+	o := make(keyOverlaps, instances)
+	words := instances/64 + 1
 	for n := range o {
 		o[n] = keyOverlap{Peers: make(bitSet, words), Critical: make(bitSet, words), Margin: math.MaxInt}
 	}

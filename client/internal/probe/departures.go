@@ -19,7 +19,8 @@ func (r *round) readDepartures(ctx context.Context) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, r.timeout)
 	defer cancel()
-	r.Departures, r.histories = map[string]model.Departures{}, map[string]ringHistory{}
+	r.Departures = map[string]model.Departures{}
+	r.histories = map[string]ringHistory{}
 	for key, store := range r.Stores {
 		if store != "etcd" || product.Named("").Ring(key).Ingesters == nil {
 			continue

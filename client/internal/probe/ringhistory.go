@@ -14,8 +14,8 @@ import (
 // departurePrecision bounds the error of the time of a departure.
 const departurePrecision = 30 * time.Second
 
-// revisionReader returns the encoded ring at a revision, and the revision that wrote it. Revision 0 is the current one. The value is
-// nil if the store no longer has it, or never had.
+// revisionReader returns the encoded ring at a revision, and the revision that wrote it. Revision 0 is the current
+// one. The value is nil if the store no longer has it, or never had.
 type revisionReader func(ctx context.Context, revision int64) (value []byte, written int64, err error)
 
 // ringHistory is the known past of a ring. It is immutable, and its zero value knows nothing.
@@ -35,7 +35,7 @@ type ringState struct {
 	instances map[string]ring.Instance
 }
 
-// historySearch holds the ringState of one update.
+// historySearch holds the state of one update.
 type historySearch struct {
 	read    revisionReader
 	current *ringState
@@ -69,7 +69,7 @@ func (h ringHistory) Update(ctx context.Context, read revisionReader, since time
 	return out, err
 }
 
-// walkBack records the departures down to a revision or a time, and returns the oldest ringState that it has read.
+// walkBack records the departures down to a revision or a time, and returns the oldest state that it has read.
 func (s *historySearch) walkBack(ctx context.Context, revision int64, since time.Time) (*ringState, error) {
 	newer, bounded := s.current, false
 	for step := int64(1); step > 0 && newer.revision > revision && (newer.at.IsZero() || newer.at.After(since)); {
@@ -105,7 +105,9 @@ func (s *historySearch) bisect(ctx context.Context, older, newer *ringState) err
 	for _, i := range left {
 		s.record(i)
 	}
-	if len(left) == 0 || newer.revision-older.revision < 2 || !newer.at.IsZero() && newer.at.Sub(older.at) <= departurePrecision {
+	areAdjacent := newer.revision-older.revision < 2
+	isPrecise := !newer.at.IsZero() && newer.at.Sub(older.at) <= departurePrecision
+	if len(left) == 0 || areAdjacent || isPrecise {
 		return nil
 	}
 	middle, err := s.stateAt(ctx, (older.revision+newer.revision)/2)

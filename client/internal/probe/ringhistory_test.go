@@ -14,7 +14,7 @@ import (
 const (
 	beat   = 5 * time.Second
 	window = 40 * time.Minute
-	// slack is the departurePrecision of a departure, and one heartbeat.
+	// slack is the precision of a departure, and one heartbeat.
 	slack = 30*time.Second + beat
 )
 
