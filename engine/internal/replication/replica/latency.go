@@ -55,8 +55,8 @@ func slowLimit(conns []*conn) time.Duration {
 // pingAfter is the time after which a query wants to know whether its coordinator is busy or hangs.
 const pingAfter = 40 * time.Millisecond
 
-// witnesses is the number of other replicas that seemsToHang calls. One of them may hang too, with its whole zone.
-const witnesses = 3
+// pingedOthers is the number of other replicas that seemsToHang calls. One of them may hang too, with its zone.
+const pingedOthers = 3
 
 // seemsToHang reports whether a replica does not respond to a small call, although another one does so quickly. If all
 // are slow, the cause is an overload, and turning to others would make it worse. It returns false when ctx ends.
@@ -67,7 +67,7 @@ func (r *Reconciler) seemsToHang(ctx context.Context, to *conn) bool {
 	}
 	others := slices.DeleteFunc(r.reachable(), func(c *conn) bool { return c == to || c.failed.Load() })
 	slices.SortFunc(others, byRank) // the next coordinators, so that the query need not wait for these too
-	others = others[:min(len(others), witnesses)]
+	others = others[:min(len(others), pingedOthers)]
 	for _, c := range others {
 		r.ping(ctx, c)
 	}
