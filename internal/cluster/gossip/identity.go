@@ -108,8 +108,13 @@ func (k *kin) addMember(mark string) {
 	k.marks[mark] = true
 }
 
-// rereadPeriod limits the requests to the storage that the messages of another cluster cause.
-const rereadPeriod = time.Second
+const (
+	// rereadPeriod limits the requests to the storage that the packets of another cluster cause.
+	rereadPeriod = time.Second
+	// joinRereadPeriod is that limit for nodes that join. It is shorter, because each of them waits for a read that finds
+	// its probe.
+	joinRereadPeriod = 200 * time.Millisecond
+)
 
 // has reports whether one of the marks is known to belong to this cluster.
 func (k *kin) has(marks []string) bool {
@@ -151,7 +156,7 @@ func (k *kin) readSince(ctx context.Context, since time.Time, marks []string) bo
 	select {
 	case last := <-k.reread:
 		isNeedless := k.has(marks) || (last.After(since) && !k.hasFailed)
-		if !isNeedless && clock.Sleep(ctx, rereadPeriod-time.Since(last)) == nil {
+		if !isNeedless && clock.Sleep(ctx, joinRereadPeriod-time.Since(last)) == nil {
 			last, isNeedless = k.read(ctx)
 		}
 		k.reread <- last

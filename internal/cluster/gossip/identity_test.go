@@ -63,7 +63,7 @@ func TestIdentity(t *testing.T) {
 }
 
 // Each node has found the bucket empty and added an ID. The first one lists the bucket when the second joins, and
-// must do so again for the third, although that comes within rereadPeriod.
+// must do so again for the third, although that comes within joinRereadPeriod.
 func TestNodesOfANewBucketJoinAtTheFirstAttempt(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		nw := simLAN(t)
