@@ -2,7 +2,8 @@ package model
 
 import "testing"
 
-// The owners of an INACTIVE partition may stop while those of the ACTIVE one may not. No other component may hide that.
+// An INACTIVE partition may lose its owners while an ACTIVE partition may not. The headline must say so even if other
+// components have no margin.
 func TestTheMarginNamesEachComponentWithALimit(t *testing.T) {
 	liveStores := &Leeway{MayStop: []string{"a-1", "b-1"}, Refused: []string{"a-0", "b-0"}}
 	ingesters := &Leeway{MayStop: []string{"i-0"}, Refused: []string{"i-1"}}

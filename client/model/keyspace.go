@@ -71,8 +71,8 @@ func replicasOf(r *ring.Ring, key uint32, op ring.Operation) []string {
 	return ids
 }
 
-// trafficOf returns the share of new keys of each ACTIVE partition: its own, and those of the preceding partitions that
-// are not ACTIVE.
+// trafficOf returns the share of new keys of each ACTIVE partition: its own keys, and the keys of the preceding
+// partitions that are not ACTIVE.
 func trafficOf(d *partition.Desc) map[int32]float64 {
 	active := &partition.Desc{Partitions: map[int32]partition.Partition{}}
 	for id, p := range d.Partitions {

@@ -73,8 +73,8 @@ func (d *documents) next(ctx context.Context) (Record, bool) {
 	return r, true
 }
 
-// nextExport reads a sound export that fills its line, as those of ringctl and of the Collector do. The search for the
-// end of any other document takes three times as long as its conversion.
+// nextExport reads a sound export that fills its line. ringctl and the Collector write such lines. For any other
+// document, the search for its end takes three times as long as its conversion.
 func (d *documents) nextExport() (r Record, ok bool) {
 	line := d.peekExport()
 	if line == nil {

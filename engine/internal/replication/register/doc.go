@@ -6,8 +6,8 @@
 // The first three sections explain why that rule is right. docs/decisions/0032-absent-replicas.md has the reasons, the
 // limits and the alternatives.
 //
-// The records also answer who else uses the bucket. Those of another installation only concern results
-// (installation.go, others.go), and a process that is no part of a cluster keeps a simpler one (single.go).
+// The records also show other installations on the bucket. Their records only concern results (installation.go,
+// others.go). A process that is no part of a cluster keeps a simpler one (single.go).
 //
 // # No query overlooks a record
 //
