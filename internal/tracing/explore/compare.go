@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/internal/spans/traceql"
 	"github.com/ringctl/ringctl/internal/tracing/tracetree"
 )
 
@@ -88,8 +87,8 @@ type comparer struct {
 // Compare ranks what sets some spans apart from the others.
 //
 // One compare() of the server proposes the most frequent values of the selection, and samples propose bounds for
-// numbers. The best proposals are then counted by a compare() of their own, which makes their counts exact and shows
-// which other attributes go with them. A proposal whose counts are not exact is never returned.
+// numbers. The best proposals are then counted exactly, and a compare() of their own shows which other attributes go
+// with them. A proposal whose counts are not exact is never returned.
 func Compare(ctx context.Context, api API, r CompareRequest) (*Comparison, error) {
 	c, err := newComparer(api, r)
 	if err != nil {
@@ -241,77 +240,4 @@ func (c *comparer) sampleSides(ctx context.Context, attrs []string) (selected, o
 
 func (c *comparer) isWeak(x *candidate) bool {
 	return !c.test.standsOut(x.counts, c.root.all, x.choices) || c.isIncidental(x)
-}
-
-// verify returns the candidates that stand out by exact counts, the best first, and whether it has left some out.
-//
-// It queries the best candidates in rounds, because an estimate that turns out too high makes room for the next one.
-func (c *comparer) verify(ctx context.Context, all []*candidate, limit int) (_ []*candidate, more bool, _ error) {
-	const rounds = 4
-	all = slices.DeleteFunc(all, func(x *candidate) bool { return !x.exact && !x.canQuery() })
-	for round := 0; ; round++ {
-		c.sort(all)
-		open := c.unqueried(all, limit)
-		if len(open) == 0 || round == rounds {
-			break
-		}
-		if err := inParallel(ctx, open, c.inspect); err != nil {
-			return nil, false, err
-		}
-		all = slices.DeleteFunc(all, c.isWeak)
-	}
-	proposed := len(all)
-	all = slices.DeleteFunc(all, func(x *candidate) bool { return !x.exact })
-	return all, len(all) < proposed, nil
-}
-
-// inspect makes the counts of a candidate exact, and gives it a table unless it turns out to be weak. Many estimates
-// are noise, and a count reads one attribute where a table reads all.
-func (c *comparer) inspect(ctx context.Context, x *candidate) (err error) {
-	if !x.exact {
-		if strong, err := c.count(ctx, []*candidate{x}); err != nil || len(strong) == 0 {
-			return err
-		}
-	}
-	x.inside, err = c.table(ctx, x.String())
-	if err == nil && !x.exact {
-		x.counts, x.exact = x.inside.all, true
-	}
-	return err
-}
-
-// unqueried returns the candidates that need a table of their own to become one of the first rows.
-func (c *comparer) unqueried(sorted []*candidate, limit int) (open []*candidate) {
-	const inspectedRows = 5 // are searched for pairs
-	rows := 0
-	for i, x := range sorted {
-		if slices.ContainsFunc(sorted[:i], func(better *candidate) bool { return sameSpans(better, x) }) {
-			continue
-		}
-		if len(open) > 0 && x.exact && open[len(open)-1].counts == x.counts && rows >= inspectedRows {
-			continue // the table of its twin may make its own unnecessary
-		}
-		// Attributes with equal counts are likely to be the same spans, which only a table can prove.
-		hasTwin := i+1 < len(sorted) && sorted[i+1].counts == x.counts
-		isInspected := rows < inspectedRows && !isOutcome(c.difference(x.counts, x))
-		if x.inside == nil && x.canQuery() && (isInspected || !x.exact || hasTwin) {
-			open = append(open, x)
-		}
-		if rows++; rows >= max(limit, inspectedRows) {
-			break
-		}
-	}
-	return open
-}
-
-// sameSpans reports whether the table of a proves that the same spans meet b.
-func sameSpans(a, b *candidate) bool {
-	if a.inside == nil || !b.exact || a.counts != b.counts {
-		return false
-	}
-	both, exact := b.countIn(a.inside)
-	if b.value.Type == traceql.TypeNil && b.op == traceql.OpNe {
-		exact = true // all spans were counted, whatever their values
-	}
-	return exact && both == a.inside.all
 }
