@@ -145,42 +145,77 @@ func (r *Register) exchange(ctx context.Context, addr string, expected []witness
 		}
 		ctx = proven
 	}
-	var theirs *peerpb.Records
-	found := responses{}
-	for _, full := range []bool{false, true} {
-		r.mu.Lock()
-		if full {
-			news = append(r.current(), news...)
-		}
-		ours := r.message(news, full)
-		for _, w := range expected {
-			if rec := r.records[w.disk]; rec != nil {
-				ours.Remembered[w.disk] = rec.count
-			}
-		}
-		r.mu.Unlock()
-		var err error
-		theirs, err = r.cfg.Exchange(ctx, addr, ours)
-		if err != nil {
-			return nil
-		}
-		r.mu.Lock()
-		_, err = r.receive(theirs)
-		isSame := theirs.GetDigest() == r.digest()
-		r.mu.Unlock()
-		if err != nil {
-			return nil
-		}
-		if isSame {
-			break
-		}
+	theirs, err := r.reconcile(ctx, addr, expected, news)
+	if err != nil {
+		return nil
 	}
+	found := responses{}
 	for _, w := range expected {
 		if _, ok := theirs.GetCounts()[w.disk]; ok {
 			found[w] = !slices.Contains(theirs.GetJoining(), w.disk)
 		}
 	}
 	return found
+}
+
+// reconcile makes the calls of an exchange, and returns the last response.
+//
+// Usually the first call shows equal digests. Otherwise the second sends all records that count, in both directions.
+// A closed record is not among them, so a third call corrects the records that the other process still takes for open.
+// Without it, a live-store would never learn that an ingester has left, and each query would send all records again.
+func (r *Register) reconcile(
+	ctx context.Context, addr string, expected []witness, news []entry,
+) (*peerpb.Records, error) {
+	first, err := r.call(ctx, addr, expected, news, false)
+	if err != nil || first.isSame {
+		return first.Records, err
+	}
+	second, err := r.call(ctx, addr, expected, news, true)
+	if err != nil || second.isSame || len(second.corrections) == 0 {
+		return second.Records, err
+	}
+	third, err := r.call(ctx, addr, expected, second.corrections, false)
+	return third.Records, err
+}
+
+// reply is the response to one call, compared with what this process knows after it.
+type reply struct {
+	*peerpb.Records
+	isSame      bool    // the digests are equal
+	corrections []entry // later records for those in the response
+}
+
+// call sends some records, and with full also all that count. It learns those of the response.
+func (r *Register) call(ctx context.Context, addr string, expected []witness, news []entry, full bool) (reply, error) {
+	r.mu.Lock()
+	if full {
+		news = append(r.current(), news...)
+	}
+	ours := r.message(news, full)
+	for _, w := range expected {
+		if rec := r.records[w.disk]; rec != nil {
+			ours.Remembered[w.disk] = rec.count
+		}
+	}
+	r.mu.Unlock()
+	theirs, err := r.cfg.Exchange(ctx, addr, ours)
+	if err != nil {
+		return reply{}, err
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	received, err := r.receive(theirs)
+	return reply{Records: theirs, isSame: theirs.GetDigest() == r.digest(), corrections: r.laterThan(received)}, err
+}
+
+// laterThan returns the records that replace some which were just received. The caller holds mu.
+func (r *Register) laterThan(received []entry) (later []entry) {
+	for i := range received {
+		if rec := r.records[received[i].Disk]; objectOf(&rec.Holder).compare(objectOf(&received[i].Holder)) > 0 {
+			later = append(later, rec.entry)
+		}
+	}
+	return later
 }
 
 // Exchange serves the call of another process. What it learns is on its disk before it responds.
@@ -197,11 +232,7 @@ func (r *Register) Exchange(_ context.Context, theirs *peerpb.Records) (*peerpb.
 	if theirs.GetFull() {
 		news = r.current()
 	}
-	for i := range received {
-		if rec := r.records[received[i].Disk]; objectOf(&rec.Holder).compare(objectOf(&received[i].Holder)) > 0 {
-			news = append(news, rec.entry)
-		}
-	}
+	news = append(news, r.laterThan(received)...)
 	ours := r.message(news, false)
 	r.mu.Unlock()
 	ours.Remembered = remembered
