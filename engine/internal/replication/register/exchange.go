@@ -185,7 +185,8 @@ type reply struct {
 	corrections []entry // later records for those in the response
 }
 
-// call sends some records, and with full also all that count. It learns those of the response.
+// call sends the news to a process, and learns the records in the response. With full, it also sends all records that
+// count.
 func (r *Register) call(ctx context.Context, addr string, expected []witness, news []entry, full bool) (reply, error) {
 	r.mu.Lock()
 	if full {
