@@ -285,21 +285,22 @@ func (c *Client) sign(ctx context.Context, p *Progress) (*ledger, error) {
 	return l, nil
 }
 
-// Commit records that blocks have the records from the end of a progress up to offset.
+// Commit records that blocks have the records from the end of a progress up to offset. The caller must count
+// the lost records that the result no longer calls Uncounted. That holds after an error too, because the bucket can
+// take a progress that Kafka then refuses.
 func (c *Client) Commit(
-	ctx context.Context, partition int32, p Progress, offset int64, now time.Time,
+	ctx context.Context, partition int32, from Progress, offset int64, now time.Time,
 ) (Progress, error) {
-	wasCounted := p.Uncounted > 0
-	p = p.with(offset, now)
+	p := from.with(offset, now)
 	p.Uncounted = 0
 	l, err := c.sign(ctx, &p)
 	if err != nil {
-		return p, err
+		return from, err
 	}
 	e := l.entry(partition)
-	if wasCounted || (e.saved.Next() != offset && time.Since(e.savedAt) > savePeriod) {
+	if from.Uncounted > 0 || (e.saved.Next() != offset && time.Since(e.savedAt) > savePeriod) {
 		if err := l.save(ctx, c.in.Bucket, partition, p); err != nil {
-			return p, err
+			return from, err
 		}
 	}
 	if err := c.commit(ctx, c.groupPrefix+BuilderGroup, partition, offset, p); err != nil {

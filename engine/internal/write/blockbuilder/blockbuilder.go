@@ -159,8 +159,8 @@ func (b *Builder) commit(
 	ctx context.Context, partition int32, p spanlog.Progress, offset int64,
 ) (spanlog.Progress, error) {
 	next, err := b.spans.Commit(ctx, partition, p, offset, time.Now())
-	if err == nil && p.Uncounted > 0 {
-		b.metrics.lost.WithLabelValues(label(partition)).Add(float64(p.Uncounted))
+	if lost := p.Uncounted - next.Uncounted; lost > 0 {
+		b.metrics.lost.WithLabelValues(label(partition)).Add(float64(lost))
 	}
 	return next, err
 }

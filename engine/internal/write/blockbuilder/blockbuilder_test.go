@@ -17,8 +17,10 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/testutil"
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/ringctl/ringctl/engine/internal/bucket/local"
 	"github.com/ringctl/ringctl/engine/internal/storage/block"
@@ -306,6 +308,45 @@ func TestFaults(t *testing.T) {
 				t.Errorf("%d spans in blocks, want %d", got, c.written-lost)
 			}
 		})
+	}
+}
+
+// TestALossIsCountedOnceWhicheverPartOfACommitFails lets first the bucket refuse a commit, and then Kafka.
+func TestALossIsCountedOnceWhicheverPartOfACommitFails(t *testing.T) {
+	c := newCluster(t)
+	if c.fake == nil {
+		t.Skip("a real broker cannot be told to refuse a commit")
+	}
+	for range 5 {
+		c.write(0, "a", time.Now().Add(-time.Hour), 1)
+	}
+	b := c.builder(func(int32) bool { return true })
+	skipped, err := b.spans.Skip(t.Context(), 0, c.progress(), 4, time.Now())
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.fake.ControlKey(kmsg.OffsetCommit.Int16(), func(request kmsg.Request) (kmsg.Response, error, bool) {
+		c.fake.KeepControl()
+		response := request.ResponseKind().(*kmsg.OffsetCommitResponse)
+		for _, topic := range request.(*kmsg.OffsetCommitRequest).Topics {
+			refused := []kmsg.OffsetCommitResponseTopicPartition{{ErrorCode: kerr.GroupAuthorizationFailed.Code}}
+			response.Topics = append(response.Topics,
+				kmsg.OffsetCommitResponseTopic{Topic: topic.Topic, TopicID: topic.TopicID, Partitions: refused})
+		}
+		return response, nil, true
+	})
+	for _, tt := range []struct {
+		isBucketDown bool
+		want         float64
+	}{{true, 0}, {false, 4}} {
+		c.ledger.Down.Store(tt.isBucketDown)
+		_, err := b.commit(t.Context(), 0, skipped, 5)
+		if got := testutil.ToFloat64(b.metrics.lost.WithLabelValues("0")); err == nil || got != tt.want {
+			t.Errorf("%+v: got %v lost records and the error %v, want an error", tt, got, err)
+		}
+	}
+	if left := c.progress().Uncounted; left != 0 {
+		t.Errorf("the next builder would count %d records again", left)
 	}
 }
 
