@@ -203,18 +203,28 @@ func unknownReadiness(ids ...string) string {
 	return fmt.Sprintf("the readiness of %s is unknown: %s", model.JoinSome(ids), model.ReadinessHint)
 }
 
-// Joined reports whether an instance is ACTIVE, healthy and ready in a view, and otherwise what is missing.
-func Joined(s *model.Snapshot, ring, id string) (bool, string) {
-	missing := id + " is in no ring"
+// Joined reports whether an instance is ACTIVE, healthy and ready in a view, and otherwise what is missing. Without a
+// ring, that must hold in each ring to which it sends heartbeats, because a distributor is up long before its ingester.
+func Joined(s *model.Snapshot, ring, id string) (hasJoined bool, missing string) {
+	missing = id + " is in no ring"
 	for _, r := range resolve.Rings(s, ring) {
-		if i, ok := r.Instance(id); ok {
-			if i.State == "ACTIVE" && i.Health == model.Healthy {
-				return i.Confirmed(), unknownReadiness(id)
+		i, ok := r.Instance(id)
+		if !ok {
+			continue
+		}
+		if i.State == "ACTIVE" && i.Health == model.Healthy {
+			if !i.Confirmed() {
+				return false, unknownReadiness(id)
 			}
-			missing = fmt.Sprintf("%s is %s and %s in %s (%s)", id, i.State, i.Health, r.Name, i.Evidence)
+			hasJoined = true
+			continue
+		}
+		missing = fmt.Sprintf("%s is %s and %s in %s (%s)", id, i.State, i.Health, r.Name, i.Evidence)
+		if isLeftOver := i.HeartbeatAge > r.HeartbeatTimeout; !isLeftOver {
+			return false, missing
 		}
 	}
-	return false, missing
+	return hasJoined, missing
 }
 
 func gone(s *model.Snapshot, ring, id string) (bool, string) {

@@ -35,3 +35,27 @@ func TestHealthyWaitsForTheSpansOfAForgottenIngester(t *testing.T) {
 		}
 	}
 }
+
+func TestJoinedWaitsForEachRingOfAProcess(t *testing.T) {
+	now := time.Unix(1_700_000_000, 0)
+	for name, tt := range map[string]struct {
+		ingester func(*ring.Instance)
+		want     bool
+	}{
+		"active":                       {func(*ring.Instance) {}, true},
+		"joining":                      {func(i *ring.Instance) { i.State = ring.Joining }, false},
+		"leaving":                      {func(i *ring.Instance) { i.State = ring.Leaving }, false},
+		"left over from a former role": {clienttest.HeartbeatAge(now, time.Hour), true},
+	} {
+		ingesters := clienttest.Edit(clienttest.Ring("node", 3, 1, now), "node-0", tt.ingester)
+		view := model.Build(&gossip.View{From: "10.0.0.1:7946", At: now, Pairs: []wire.Pair{
+			{Key: "collectors/ring", Codec: ring.Codec, Value: ring.EncodeValue(ingesters)},
+			{Key: "collectors/distributor", Codec: ring.Codec, Value: ring.EncodeValue(clienttest.Ring("node", 3, 1, now))},
+		}}, model.Options{})
+		probes := &model.Probes{Processes: []*model.Process{{Instances: []string{"node-0"}}}}
+		s := model.WithProbes([]*model.Snapshot{view}, probes, nil, nil)[0]
+		if got, missing := Joined(s, "", "node-0"); got != tt.want {
+			t.Errorf("%s: got %t and %q, want %t", name, got, missing, tt.want)
+		}
+	}
+}

@@ -42,7 +42,7 @@ Conditions (all of several --for must hold):
   healthy                no ring has a problem worse than --allow, and its healthy instances are ready;
                          with tempod, the spans of forgotten ingesters have also been copied
   converged              all nodes see the same rings, and all can be reached
-  joined=MEMBER          the instance is ACTIVE, healthy and ready in --ring, or in any ring
+  joined=MEMBER          the instance is ACTIVE, healthy and ready in --ring, or in all rings that get its heartbeats
   restarted=MEMBER       the instance has joined, and its process has started after --since
   release=VERSION        the instances that joined= and restarted= name run this release; without these
                          conditions, all instances of --ring or of all rings do
