@@ -191,7 +191,7 @@ func (e *Engine) keepRecord(name string, instance *membership.Instance, r *repli
 	own := e.register.Keep(c)
 	r.SetRecord(own)
 	instance.SetDispensable(e.register.IsDispensable)
-	e.life.Ready.Add("replaced disks of ring "+name, func() error {
+	e.life.Ready.Add("disk records of ring "+name, func() error {
 		if name == config.TargetIngester && r.CaughtUp() != nil { // ringctl must not take it for one that serves
 			return nil
 		}

@@ -218,8 +218,12 @@ func (o *Own) Ready() error {
 	if o.record.State == "" {
 		return errors.New("it has not heard the records of the other replicas yet")
 	}
+	if o.awaitsFirstFence() {
+		return errors.New("it has not told most replicas yet that it takes spans")
+	}
 	absent, _ := o.absentPartners(v)
 	if !o.holdsUpRollout(absent) {
+		o.isStarted = true
 		o.isReady = true
 		return nil
 	}

@@ -33,6 +33,15 @@ func (o *Own) Refusal() error {
 // isFencedFor reports whether every query knows that the disk may have spans with a spread. The caller holds mu.
 func (o *Own) isFencedFor(s ringapi.Spread) bool { return o.fenced.Copies > 0 && s.Has(o.fenced) }
 
+// awaitsFirstFence reports whether a starting replica still needs most witnesses before it can acknowledge a push. If
+// one of them stopped now, writes would lose two replicas. While the bucket is down, the replica does not wait, because
+// the missing witnesses may start only after it is ready. The caller holds mu.
+func (o *Own) awaitsFirstFence() bool {
+	takesPushes := isOpen(&o.record) && !o.record.InKafka
+	isBucketUp := o.r.failure == nil
+	return !o.isStarted && takesPushes && o.fenced.Copies == 0 && isBucketUp
+}
+
 // Admit returns nil when a stored push with a spread may be acknowledged. That takes calls only just after a
 // start, and for a push with fewer copies than all before it.
 func (o *Own) Admit(ctx context.Context, s ringapi.Spread) error {

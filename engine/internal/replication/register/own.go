@@ -65,6 +65,7 @@ type Own struct {
 	// query knows that the disk is open.
 	fenced    ringapi.Spread
 	isWitness bool // under this ID, most witnesses have noted its record, or it has needed none
+	isStarted bool // see [Own.awaitsFirstFence]
 	hasMet    bool // most witnesses have noted a record of this process
 	failures  int  // attempts to fence the record that have failed in a row
 

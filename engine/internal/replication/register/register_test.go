@@ -428,9 +428,27 @@ func TestAReplicaThatCannotFenceItsRecordSaysSo(t *testing.T) {
 		if err := a.own.Refusal(); !errors.Is(err, errUnfenced) {
 			t.Errorf("without witnesses and bucket: got %v, want a refusal", err)
 		}
+		c.must(a.own.Ready()) // an ordered start would never start the witnesses otherwise
 		c.bucketIsDown.Store(false)
 		time.Sleep(5 * time.Second)
 		c.must(a.own.Refusal())
+	})
+}
+
+func TestAReplicaIsReadyOnlyWhenItsPushesNeedNoOtherReplica(t *testing.T) {
+	withCluster(t, func(c *cluster) {
+		c.kill("a")
+		c.cutOff.Store(new("a"))
+		a := c.start("a")
+		time.Sleep(5 * time.Second)
+		if err := a.own.Ready(); !strings.Contains(fmt.Sprint(err), "has not told most replicas") {
+			t.Errorf("without witnesses: got %v, want it to wait for them", err)
+		}
+		c.cutOff.Store(new(""))
+		time.Sleep(5 * time.Second)
+		c.must(a.own.Ready())
+		c.kill("b", "c")
+		c.push("a", 2)
 	})
 }
 
