@@ -273,6 +273,8 @@ func TestMigrationStartsWithoutCompaction(t *testing.T) {
 // killed pods, a drained zone, and scaling in both directions.
 func TestCluster(t *testing.T) {
 	needsCluster(t)
+	// After a failure too, because the pods would take the processors from the next test.
+	defer run(t, "helm", "uninstall", "traces", "--ignore-not-found", "--wait", "--timeout", "3m")
 	defer dump(t)
 	kubectl(t, "apply", "-f", "testdata/kafka.yaml")
 	startS3(t)
@@ -331,7 +333,4 @@ func TestCluster(t *testing.T) {
 		l.verify(t)
 	}
 	awaitTempoTraces(t, tempo)
-	began = time.Now()
-	run(t, "helm", "uninstall", "traces", "--wait", "--timeout", "3m")
-	t.Logf("helm uninstall: %.0f s", time.Since(began).Seconds())
 }
