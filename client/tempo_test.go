@@ -49,7 +49,11 @@ func (c *tempoCluster) serve(t *testing.T, name, settings string) {
 			http.Error(w, fmt.Sprint(page), http.StatusServiceUnavailable)
 		case ok:
 			fmt.Fprint(w, page)
-		case r.URL.Path != "/ready":
+		case r.URL.Path == "/ready":
+			// The real products send this body too. Without one, net/http reuses the connection before the request has
+			// returned, so cancelling that request can fail the next one.
+			fmt.Fprintln(w, "ready")
+		default:
 			http.NotFound(w, r)
 		}
 	}))
